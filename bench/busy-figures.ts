@@ -1,4 +1,4 @@
-/** How busy workers were, from the times at which commands of one duration began. */
+/** Computes worker utilization from the start times of commands that all have the same duration. */
 
 /** The longest time between two starts. */
 export const longestPauseMs = (startsMs: readonly number[]): number => {
@@ -9,7 +9,10 @@ export const longestPauseMs = (startsMs: readonly number[]): number => {
   );
 };
 
-/** The share of the time from the first start to the last end in which `workers` ran commands. */
+/**
+ * The fraction of the workers' time spent running commands, between the first start and the last
+ * finish.
+ */
 export const busyShare = (startsMs: readonly number[], itemMs: number, workers: number): number => {
   const sorted = startsMs.toSorted((a, b) => a - b);
   const spanMs = (sorted.at(-1) ?? 0) + itemMs - (sorted[0] ?? 0);

@@ -1,6 +1,6 @@
 /**
- * How busy the workers of four hosts are, each host a mount of its own: undisturbed, and when one host
- * falls silent just before a renewal of the proof.
+ * Measures worker utilization on four hosts, each simulated by a separate mount. It runs once
+ * without faults, and once with a host that stops responding just before the lock proof is renewed.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -44,7 +44,10 @@ const SHORT_SCENARIOS: readonly Scenario[] = [
 export interface BusyPart {
   readonly rows: readonly {
     readonly name: string;
-    /** Of the living hosts' workers, from the first start to the last end of a command. */
+    /**
+     * The utilization of the live hosts' workers, from the start of the first command to the end of
+     * the last.
+     */
     readonly busyPercent: number;
     /** The longest time in which no living host started a command. */
     readonly pauseSeconds: number;
@@ -118,7 +121,7 @@ const measure = async (
   }
 };
 
-/** A text says why nothing was measured. */
+/** Measures one scenario. If that is impossible, returns the reason as a string. */
 const run = async (scenario: Scenario): Promise<BusyPart['rows'][number] | string> => {
   const root = mkdtempSync(join(tmpdir(), 'flockstep-bench-'));
   const mounts: CountingMount[] = [];

@@ -1,13 +1,13 @@
 /**
- * A directory seen through a client that counts its requests: bindfs tells each request that the kernel
- * sends it, which is what a shared file system would have to answer.
+ * Mounts a directory so that file system requests can be counted. bindfs logs each request from the
+ * kernel, and these are the requests that a shared file system would have to serve.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** Nothing stays mounted for longer, even if the benchmark was killed. */
+/** The maximum lifetime of a mount, even if the benchmark is killed. */
 const LIMIT_SECONDS = 1800;
 const READY_MS_MAX = 10_000;
 const OPTIONS = ['-f', '--multithreaded', '--enable-lock-forwarding'];
@@ -21,7 +21,7 @@ export interface CountingMount {
   readonly point: string;
   /** Requests so far. */
   count(): number;
-  /** The same by kind: LOOKUP, GETATTR, OPEN, READ … */
+  /** The requests so far, by kind: LOOKUP, GETATTR, OPEN, READ … */
   counts(): ReadonlyMap<string, number>;
   readBytes(): number;
   close(): Promise<void>;
@@ -29,12 +29,15 @@ export interface CountingMount {
 
 export interface Mount {
   readonly point: string;
-  /** The file that has the output of the program. */
+  /** The file that receives the FUSE program's output. */
   readonly log: string;
   readonly close: () => Promise<void>;
 }
 
-/** Runs a FUSE program that shows `back` at `point`, and stays in the foreground. A text says why it has failed. */
+/**
+ * Runs a FUSE program that mounts `back` at `point` and stays in the foreground. On failure,
+ * returns the reason as a string.
+ */
 export const openMount = async (
   command: readonly string[],
   back: string,
@@ -63,7 +66,10 @@ export const openMount = async (
   return { point, log, close };
 };
 
-/** A text says why there is none. Without `isCounting` the mount is faster, and its counts stay 0. */
+/**
+ * Mounts `back` at `point`, or returns the reason for failure as a string. Without `isCounting`,
+ * the mount is faster and its counts stay 0.
+ */
 export const openCountingMount = async (
   back: string,
   point: string,

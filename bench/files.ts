@@ -1,4 +1,7 @@
-/** What the files of results cost: time against a shell loop, and reads and requests at a mount. */
+/**
+ * Measures the cost of storing output files: the time compared with a shell loop, and the reads and
+ * requests on a mount.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,7 +20,7 @@ const READ_MEGABYTES = 50;
 /** These requests are FUSE's own, and have no counterpart in NFS. */
 const ONLY_FUSE = /FORGET|FLUSH|RELEASEDIR|GETXATTR|INTERRUPT/;
 
-/** A script gets the number of its item and a directory. */
+/** Each script takes the item's number and an output directory as arguments. */
 const SMALL = 'echo "$1" >"$2/f"';
 const largeScript = (megabytes: number): string =>
   `{ echo "$1"; head -c ${megabytes}MB /dev/zero; } >"$2/f"`;

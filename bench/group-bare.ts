@@ -1,6 +1,6 @@
 /**
- * A group with nothing but files: each member rewrites a small file, which the others poll. It has
- * no digests, syncs or deadlines, and does not notice a dead member.
+ * A baseline group implemented with plain files: each member rewrites a small file, which the
+ * others poll. It has no digests, syncs or deadlines, and does not detect dead members.
  */
 import {
   appendFileSync,
@@ -15,12 +15,15 @@ import {
 import { join } from 'node:path';
 import { addTo, type Group, type Membership } from './group-port.ts';
 
-/** Members may outnumber the processors, so a member that waits must yield. */
+/** Members may outnumber the CPUs, so a waiting member must sleep between polls. */
 const POLL_MS = 0.05;
 const LINE_BYTES = 64;
 const sleeper = new Int32Array(new SharedArrayBuffer(4));
 
-/** The round comes first and last, so that a reader recognizes a torn line. */
+/**
+ * Writes the round number both first and last, so that a reader can detect a partially written
+ * line.
+ */
 const write = (path: string, round: number, value: number): void => {
   const descriptor = openSync(path, constants.O_WRONLY | constants.O_CREAT);
   writeSync(descriptor, `${round} ${value} ${round}`.padEnd(LINE_BYTES), 0);

@@ -17,7 +17,10 @@ import {
 } from './processes.ts';
 
 export interface Workload {
-  /** The number of timed operations of each small kind. As many run before them, untimed. */
+  /**
+   * The number of timed repetitions of each small operation. The same number run first as a
+   * warm-up.
+   */
   readonly rounds: number;
   /** The number of messages that are sent at once. */
   readonly messages: number;
@@ -30,7 +33,7 @@ export interface Workload {
 }
 
 export interface MemberSettings extends Membership, Workload {
-  /** The module that has `join`; null for bare files. */
+  /** The module that exports `join`, or null to use the baseline in group-bare.ts. */
   readonly library: string | null;
 }
 
@@ -44,7 +47,7 @@ export interface Times {
   readonly broadcastMs: number;
 }
 
-/** The sum over a member's processes, before it has handled a large value. */
+/** Resource usage, summed over a member's processes and measured before any large value is sent. */
 export interface MemberCost {
   readonly barrierProcessorMs: number;
   readonly threads: number;
@@ -52,7 +55,7 @@ export interface MemberCost {
 }
 
 export interface MemberFigures {
-  /** Only rank 1 has the times of a call and of a message. */
+  /** The times for calls and messages are meaningful only on rank 1. */
   readonly times: Times;
   readonly cost: MemberCost;
   /** The growth of the peak memory, over this process and its children, in the first broadcast. */
@@ -67,7 +70,7 @@ const group = library === null ? bareGroup(settings) : await joinGroup(settings,
 const sumOfRanks = (size * (size - 1)) / 2;
 
 await group.barrier();
-// The search is costly, so it must not fall into a measurement.
+// Finding the processes is expensive, so do it before any measurement starts.
 const processes = treeOf(process.pid);
 
 const meanOf = async (
@@ -104,7 +107,10 @@ const burst: Operation = async (round) => {
   }
 };
 
-/** A large operation is over when the last member has its result, which is checked only then. */
+/**
+ * Times a large operation until the last member has its result. The result is checked outside the
+ * timed period.
+ */
 const largeMs = async (
   operation: () => Promise<Float64Array>,
   length: number,
@@ -149,7 +155,8 @@ const measureArrays = async (): Promise<number> => {
 };
 
 const barriers = await meanOf(rounds, () => group.barrier());
-// Reading the memory would take a processor from members that are still in their last barrier.
+// Wait first, because measuring memory would take CPU time from members that are still in their
+// last timed barrier.
 await group.barrier();
 const cost: MemberCost = {
   barrierProcessorMs: barriers.processorMs,
@@ -159,7 +166,8 @@ const cost: MemberCost = {
 const allreduceMs = (await meanOf(rounds, allreduce)).wallMs;
 const callMs = (await meanOf(rounds, call)).wallMs;
 const messageMs = (await meanOf(1, burst)).wallMs / messages;
-// The broadcast comes first, because it could reuse the memory of an allreduce's arrays.
+// Measure the broadcast first. Otherwise it could reuse memory from the allreduce's arrays, which
+// would hide its growth.
 const { wallMs: broadcastMs, grownBytes: broadcastBytes } = await measureBroadcasts();
 const arrayMs = await measureArrays();
 

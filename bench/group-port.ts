@@ -28,7 +28,10 @@ export interface Group {
   close(): Promise<void>;
 }
 
-/** The path of another build's `dist/library/index.js`, to compare two releases. */
+/**
+ * The library to measure. To compare two releases, set the variable to another build's
+ * `dist/library/index.js`.
+ */
 export const LIBRARY = process.env['FLOCKSTEP_BENCH_LIBRARY'] ?? 'flockstep';
 
 export const addTo = (sums: Float64Array, values: Float64Array): Float64Array => {
@@ -52,7 +55,7 @@ export const joinGroup = async (membership: Membership, library: string): Promis
     rank,
     size,
     run: 'bench',
-    // Dozens of members may start on two processors.
+    // The timeouts are long because dozens of members may start on two CPUs.
     joinTimeoutMs: 300_000,
     clusterTimeoutMs: 120_000,
     renewIntervalMs: 0,

@@ -1,4 +1,7 @@
-/** Collectives, calls and messages, and what a member costs, beside Open MPI and a bare exchange of files. */
+/**
+ * Benchmarks collectives, calls, messages and each member's resource usage, compared with Open MPI
+ * and with a baseline that uses plain files.
+ */
 import { execFile, spawnSync } from 'node:child_process';
 import { setMaxListeners } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -12,13 +15,15 @@ import { inScratch } from './scratch.ts';
 
 const MEMBER = fileURLToPath(new URL('group-member.js', import.meta.url));
 const MPI_SOURCE = fileURLToPath(new URL('../../bench/group_mpi.c', import.meta.url));
-/** `mpirun` listens on all interfaces, so it gets a network of its own. */
+/** `mpirun` listens on all interfaces, so it runs in a private network namespace. */
 const MPIRUN = [
   ...[...ISOLATED, 'mpirun', '--allow-run-as-root', '--oversubscribe'],
-  // The layer ob1 uses only the listed transports, and `coll sm` would bypass it with shared memory.
+  // Force TCP: the ob1 layer uses only the listed transports, and `coll sm` would bypass it with
+  // shared memory.
   ...['--mca', 'pml', 'ob1', '--mca', 'btl', 'self,tcp', '--mca', 'coll', '^sm'],
   ...['--mca', 'btl_tcp_if_include', 'lo'],
-  // Open MPI yields by itself only if it counts more ranks than cores, which ignores a container's limit.
+  // By default, Open MPI yields only if there are more ranks than cores, and its core count ignores
+  // container limits.
   ...['--mca', 'mpi_yield_when_idle', '1'],
 ];
 const RUN_MS_MAX = 600_000;
@@ -44,7 +49,7 @@ export interface GroupPart extends Workload {
 
 const run = promisify(execFile);
 
-/** The smallest entry of the build that has `join`. */
+/** The build's smallest entry point that exports `join`. */
 const libraryOf = ({ checkout }: Build): string => {
   const { exports } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')) as {
     exports: { '.': { default: string }; './group'?: { default: string } };
@@ -70,7 +75,8 @@ const runMembers = (
     try {
       return await Promise.all(members);
     } finally {
-      // The others would wait for a member that has failed.
+      // Terminate the remaining members, which would otherwise keep waiting for one that has
+      // failed.
       failed.abort();
     }
   });
@@ -100,13 +106,16 @@ const combined = <Key extends string>(
   return Object.fromEntries(entries) as Record<Key, number>;
 };
 
-/** Rank 1 calls and sends. The others are timed on rank 0, where a broadcast begins. */
+/**
+ * Calls and messages are timed on rank 1, which sends them. All other operations are timed on rank
+ * 0, where a broadcast starts.
+ */
 const timesOf = (members: readonly MemberFigures[]): Times => {
   const [root, caller] = members.map(({ times }) => times) as [Times, Times];
   return { ...root, callMs: caller.callMs, messageMs: caller.messageMs };
 };
 
-/** `runs` has, for each run, the members of one role. */
+/** For each run, `runs` holds the figures of either root or the other members. */
 const costOf = (runs: readonly (readonly MemberFigures[])[]): MemberCost => {
   const costs = runs.map((members) => members.map(({ cost }) => cost));
   const means = costs.map((ofRun) => combined(mean, ofRun));
@@ -120,7 +129,8 @@ const measure = async (
   mpiProgram: string | null,
 ): Promise<GroupPart['rows'][number]> => {
   const [ours, bare, mpi]: [MemberFigures[][], MemberFigures[][], Times[]] = [[], [], []];
-  // The three take turns, so that a change in the machine's load reaches all of them.
+  // Alternate between the three implementations, so that changes in the machine's load affect them
+  // equally.
   for (let turn = 0; turn < plan.runs; turn += 1) {
     ours.push(await runMembers(members, plan, library));
     bare.push(await runMembers(members, plan, null));

@@ -1,6 +1,6 @@
 /**
- * Two masters, each a client of its own by a mount that counts: how long they take to prove the lock at the
- * start, and what a master costs whose only command sleeps.
+ * Measures the duration of the initial lock proof, and the overhead of a master whose only command
+ * is sleeping. It uses two masters, each on a separate mount that counts requests.
  */
 import { spawn, type ChildProcess } from 'node:child_process';
 import {
@@ -23,7 +23,10 @@ import { environment, FLOCKSTEP } from './product.ts';
 
 const MASTERS = 2;
 const START_MS_MAX = 120_000;
-/** By then the masters have found out how they see each other best, and code is compiled. */
+/**
+ * By this time, the masters have chosen their write mode (`--carrier`), and JIT compilation has
+ * settled.
+ */
 const SETTLE_MS = 8_000;
 const WINDOW_MS = 20_000;
 
@@ -56,7 +59,7 @@ const startMaster = (rank: number, { point }: CountingMount, root: string): Chil
   return child;
 };
 
-/** Milliseconds, as the evidence of the first proof has them. */
+/** The duration of the first proof in milliseconds, taken from its evidence record. */
 const proofMs = (output: string): number => {
   const epochs = join(output, '.flockstep/epochs');
   const evidence = join(epochs, readdirSync(epochs)[0] ?? '', 'evidence');

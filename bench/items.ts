@@ -1,8 +1,9 @@
 /**
- * What an item costs beside its command: `flockstep run`, `xargs` and other tools on the same files, in
- * turn. The start and the end of a run would hide it, so they are taken off: a run of few items shows them.
+ * Measures the overhead per item by running `flockstep run`, `xargs` and other tools in turn on the
+ * same files. Startup and shutdown would distort the figures, so they are measured with a run of a
+ * few items and subtracted.
  *
- * Syncs, files and requests are counted in runs of their own, since counting slows a run.
+ * Syncs, files and requests are counted in separate runs, because counting slows a run down.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,13 +13,16 @@ import { fileURLToPath } from 'node:url';
 import { openCountingMount } from './counting-mount.ts';
 import { environment, THIS_BUILD } from './product.ts';
 
-/** `sha256sum` is the quickest command that does what commands do: it reads its input and prints. */
+/** `sha256sum` is the fastest realistic command: it reads its input and prints a result. */
 export const COMMANDS = [
   { name: '`sha256sum`', words: ['sha256sum'], items: 3000, fewest: 30 },
   { name: '10 ms', words: ['sh', '-c', 'exec sleep 0.01'], items: 400, fewest: 10 },
   { name: '100 ms', words: ['sh', '-c', 'exec sleep 0.1'], items: 80, fewest: 10 },
 ] as const;
-/** Of the first command: shows what a run takes besides its items. */
+/**
+ * The number of items in the run that measures startup and shutdown. That run uses the first
+ * command.
+ */
 export const FEW = 10;
 const COUNTED = 1000;
 const ROUNDS = 3;
@@ -26,7 +30,7 @@ const RUN_SECONDS_MAX = '600';
 
 export interface Cost {
   readonly perSecond: number;
-  /** Of all processes, the command's too. */
+  /** The CPU time per item over all processes, including the command. */
   readonly processorMs: number;
 }
 
@@ -35,14 +39,14 @@ export interface ItemsRow {
   /** One for each of COMMANDS. */
   readonly costs: readonly Cost[];
   readonly fewSeconds: number;
-  /** For each item; null where nothing can count it here. */
+  /** Counts per item, or null if they cannot be measured on this machine. */
   readonly syncs: number | null;
   readonly files: number | null;
   readonly requests: number | null;
 }
 
 export interface ItemsPart {
-  /** Times that each figure of time was taken. */
+  /** The number of times that each timing was measured. */
   readonly rounds: number;
   readonly rows: readonly ItemsRow[];
   /** What could not be measured here, each with its reason. */
@@ -51,11 +55,16 @@ export interface ItemsPart {
 
 interface Contestant {
   readonly name: string;
-  /** Runs the command on each file of `input`; `output` is empty. */
+  /**
+   * The command line that runs `command` on each file in `input`. `output` is an empty directory.
+   */
   readonly words: (input: string, output: string, command: readonly string[]) => readonly string[];
-  /** '' or why it cannot run here. */
+  /** Returns why the tool cannot run on this machine, or '' if it can. */
   readonly refusal?: () => string;
-  /** It passes its results through sockets, so syncs and requests to the file system are not counted. */
+  /**
+   * Whether the tool sends its results over sockets, in which case syncs and file system requests
+   * are not counted.
+   */
   readonly usesSockets?: boolean;
 }
 
@@ -88,7 +97,7 @@ export const ISOLATED = [
   ...['--map-root-user', '--net', '--pid', '--kill-child', '--mount-proc'],
   ...['sh', '-c', 'ip link set lo up && "$@"', 'sh'],
 ];
-/** TaskVine listens on all interfaces. */
+/** Python runs in a private network namespace, because TaskVine listens on all interfaces. */
 export const ISOLATED_PYTHON = [...ISOLATED, 'python3'];
 
 const pythonPeer = (tool: string, module: string): Contestant => ({
@@ -128,15 +137,18 @@ interface Taken {
 }
 
 interface Fixture {
-  /** Inputs and outputs lie here. */
+  /** The directory that holds the inputs and outputs. */
   readonly files: string;
-  /** The same directory as runs see it: they begin in it. */
+  /** The path through which runs access that directory. It is their working directory. */
   readonly seen: string;
-  /** For what the benchmark itself notes. */
+  /** A directory for the benchmark's own files. */
   readonly scratch: string;
 }
 
-/** bash tells the processor time of all that a command has waited for. */
+/**
+ * Times a command with bash's `time`, which includes the CPU time of all descendants that were
+ * waited for.
+ */
 const take = ({ seen, scratch }: Fixture, words: readonly string[]): Taken => {
   const errors = join(scratch, 'errors');
   const bounded = ['timeout', '--foreground', '-k', '30', RUN_SECONDS_MAX, ...words];
@@ -161,7 +173,7 @@ const take = ({ seen, scratch }: Fixture, words: readonly string[]): Taken => {
 
 const inputOf = (items: number): string => `in-${items}`;
 
-/** Files, and a list of them for those that take one. */
+/** Creates the input files, and a list of them for the tools that need one. */
 const makeInput = ({ files }: Fixture, items: number): void => {
   const input = inputOf(items);
   mkdirSync(join(files, input));
@@ -174,7 +186,7 @@ const filesBelow = (path: string): number =>
   readdirSync(path, { recursive: true, withFileTypes: true }).filter((one) => one.isFile()).length;
 
 interface Run extends Taken {
-  /** Files that it left. */
+  /** The number of files that the run left in its output directory. */
   readonly left: number;
 }
 
@@ -197,7 +209,10 @@ const run = (
   }
 };
 
-/** For each item: what `count` finds in a run of many, less what it finds in one of few. */
+/**
+ * A count per item: the difference between a large and a small run, divided by the number of extra
+ * items.
+ */
 const forItem = (items: number, count: (items: number) => number): number => {
   const few = count(FEW);
   return Math.max(0, count(items) - few) / (items - FEW);
@@ -215,7 +230,10 @@ const countSyncs = (fixture: Fixture, contestant: Contestant, items: number): nu
   return Number(total?.trim().split(/\s+/)[3] ?? 0);
 };
 
-/** Runs below a mount that counts; a text says why there is none. */
+/**
+ * Counts the file system requests per item on a counting mount. If mounting fails, returns the
+ * reason as a string.
+ */
 const countRequests = async (
   fixture: Fixture,
   contestants: readonly Contestant[],
@@ -247,9 +265,9 @@ interface Times {
 const medianOf = (runs: readonly Run[], key: keyof Run): number =>
   median(runs.map((each) => each[key]));
 
-/** What an item takes when the start and the end of the run are taken off. */
+/** The cost per item, after subtracting the run's startup and shutdown. */
 const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
-  // The quickest start: what others do on the machine can only add to it.
+  // Use the fastest startup, because other load on the machine can only slow it down.
   const startOf = (key: keyof Run): number => {
     const least = Math.min(...few.map((each) => each[key]));
     const each = (medianOf(many[0] ?? [], key) - least) / ((counts[0] ?? 0) - FEW);
@@ -259,7 +277,7 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
   return many.map((runs, index) => {
     const ofItem = (key: keyof typeof starts): number => {
       const whole = medianOf(runs, key);
-      // Only in runs that are too short for a figure, or too much disturbed.
+      // The startup exceeds the total only if a run was too short or too noisy to measure.
       const rest = whole > starts[key] ? whole - starts[key] : whole;
       return rest / (counts[index] ?? 0);
     };
@@ -267,7 +285,7 @@ const costsOf = ({ few, many }: Times, counts: readonly number[]): Cost[] => {
   });
 };
 
-/** Each contestant meets each command once a round. */
+/** In each round, every tool runs every command once. */
 const takeTurns = (
   fixture: Fixture,
   contestants: readonly Contestant[],
@@ -285,7 +303,10 @@ const takeTurns = (
   return all;
 };
 
-/** '' or why a program cannot be used here: what it does with these words, and says then. */
+/**
+ * Returns why a program is unusable on this machine, or '' if it is usable. Run with `words`, it
+ * must succeed and print `sign`.
+ */
 export const refusal = (program: string, words: readonly string[], sign = ''): string => {
   const { error, status, stdout, stderr } = spawnSync(program, words, { encoding: 'utf8' });
   if (error !== undefined) return `${program} is not installed`;

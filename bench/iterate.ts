@@ -1,4 +1,4 @@
-/** What a round of `iterate` costs, beside a barrier and a plain write of its state. */
+/** Benchmarks a round of `iterate`, compared with a barrier and with a plain write of its state. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';

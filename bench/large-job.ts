@@ -1,8 +1,8 @@
 /**
- * Makes a large job without starting its commands. A real run creates the job with its first item.
- * The product's ledger then adds, claims and commits the others with made-up results, which are
- * stored as by `--results table`, unless they have files. The job has no logs of these items,
- * and no final frame of a root.
+ * Creates a large job without running its commands. A real run creates the job with its first item.
+ * flockstep's ledger code then adds, claims and commits the other items with synthetic results.
+ * These are stored as with `--results table`, unless they have files. The job has no logs for these
+ * items, and no final state from a root master.
  *
  *   node dist/bench/large-job.js DIRECTORY ITEMS [DONE]
  */
@@ -69,7 +69,10 @@ const recordOf = (epoch: string, lease: Lease, files: readonly OutputFile[] = []
 
 const EARLIER_JOB = 'e'.repeat(64);
 
-/** Stores a record with one file, and another that it has replaced. Returns the former. */
+/**
+ * Stores a result with one file, as well as an older result that it replaced. Returns the newer
+ * record.
+ */
 const storeWithFiles = (output: string, epoch: string, lease: Lease): Buffer => {
   const store = (job: string, path: string, text: string): Buffer => {
     const file = { name: 'file', ...streamOf(Buffer.from(text)) };
@@ -108,7 +111,7 @@ const addItems = async (ledger: Ledger, column: string, items: number): Promise<
   }
 };
 
-/** Writes the record that a real listing leaves. */
+/** Writes the record that a real run stores after listing a long input list. */
 const recordList = async (ledger: Ledger, file: string, job: SelectionOfJob): Promise<void> => {
   const { count, text: checksum } = checksumOf(ledger.states(), job.selection);
   if (count < LONG_LIST_MIN) return;
@@ -169,7 +172,8 @@ export const makeLargeJob = async (
     column = valuesOf(parameters)[0]?.name ?? '';
   const { ports, view: first } = await openJob(join(output, '.flockstep'), 'benchmark');
   const { epoch, view } = first;
-  // The run has recorded the list with one line, so readers would report the full list as edited.
+  // The real run recorded a list with one line. Remove that record, or readers would report the
+  // full list as edited.
   rmSync(ports.directory.hostPath(layout.inputLists(epoch)), { force: true });
   const { shards, incarnation } = await readJob(ports, epoch);
   const member = { view, incarnation, members: [incarnation], selection: view, revision: 1 };
@@ -183,7 +187,7 @@ export const makeLargeJob = async (
     done - 1,
   );
   await ledger.stop();
-  // These would give readers the counts of the real run.
+  // Remove the masters' state files, from which readers would take the item counts of the real run.
   const registers = ports.directory.hostPath(layout.registers);
   for (const name of readdirSync(registers)) rmSync(join(registers, name), { recursive: true });
   rmSync(ports.directory.hostPath(layout.overview(epoch, view)), { force: true });

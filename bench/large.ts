@@ -1,4 +1,7 @@
-/** What each command costs on jobs of several sizes, whose items are open or done. */
+/**
+ * Measures the cost of each flockstep command on jobs of several sizes, whose items are either
+ * unfinished or done.
+ */
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,7 +16,7 @@ interface Cost {
   readonly name: string;
   readonly processorSeconds: number;
   readonly megabytes: number;
-  /** Until the first output, for a command that lists every item. */
+  /** The time until the first output, for commands that list every item. */
   readonly firstRowSeconds?: number;
 }
 
@@ -31,7 +34,9 @@ const OPEN_JOB_LINE = [
   ...['--', 'sh', '-c', 'echo "$1"; sleep 1', 'sh', '{}'],
 ];
 const POLL_MS = 200;
-/** The master works this long for each item after its listing, before it is asked or stopped. */
+/**
+ * After listing its inputs, the master runs for this long per item before it is queried or stopped.
+ */
 const WORK_MS_PER_ITEM = 0.003;
 
 /** Runs a program under GNU time, which gives the peak memory of its largest process. */
@@ -48,7 +53,7 @@ export const measureProgram = async (
   child.stdout.once('data', () => (firstRowSeconds = (performance.now() - beganMs) / 1000));
   child.stderr.on('data', (chunk: Buffer) => (said += chunk.toString()));
   const [status] = (await once(child, 'close')) as [number | null];
-  // Status 1 says that the job is unfinished, or has a failed item.
+  // Status 1 only means that the job is unfinished or has a failed item.
   if (status !== 0 && status !== 1) throw new Error(`${name} ended with ${status}: ${said}`);
   const figures = readFileSync(join(cwd, 'cost'), 'utf8').trim().split(/\s/).slice(-3);
   const [user, system, kilobytes] = figures.map(Number) as [number, number, number];
@@ -61,7 +66,8 @@ export const measure = (cwd: string, name: string, words: readonly string[]): Pr
 
 const measureCommands = async (cwd: string, state: string, item: number): Promise<Cost[]> => [
   await measure(cwd, `${state}: \`status\``, ['status']),
-  // `why` does not wait for the child that reads the job, so GNU time would not count that one.
+  // `why` does not wait for the child process that reads the job, so GNU time would miss it.
+  // `--parent` runs that child directly.
   await measure(cwd, `${state}: \`why\``, ['why', `--parent=${process.pid}`]),
   await measure(cwd, `${state}: \`cancel\``, ['cancel', `${item}`]),
   await measure(cwd, `${state}: \`add\``, ['add', ':::', state]),
@@ -116,7 +122,9 @@ const measureOpen = async (cwd: string, items: number): Promise<Cost[]> => {
 
 interface Options {
   readonly short: boolean;
-  /** A directory that large-job.ts has made. A copy of it replaces the job of its size. */
+  /**
+   * A directory created by large-job.ts. It is copied instead of generating a job of the same size.
+   */
   readonly job?: string | undefined;
 }
 
@@ -152,7 +160,10 @@ const measureDone = async (cwd: string, items: number, options: Options): Promis
 
 const SKIPPED: LargePart = { jobs: [], skipped: [`large jobs, because ${TIME} is missing`] };
 
-/** The two listings of the largest done job, to compare another build. */
+/**
+ * Measures only the two result listings of the largest finished job, for comparison with another
+ * build.
+ */
 export const benchListings = async (options: Options, build: Build): Promise<LargePart> => {
   if (!existsSync(TIME)) return SKIPPED;
   const items = Math.max(...(options.short ? SHORT_SIZES : SIZES));

@@ -1,6 +1,8 @@
 /**
- * node dist/bench/locks.js local|RIG             compares named locks with other libraries
- * node --expose-gc dist/bench/locks.js growth    measures storage and memory as acquisitions add up
+ * Benchmarks named locks.
+ *
+ *   node dist/bench/locks.js local|RIG             compares named locks with other libraries
+ *   node --expose-gc dist/bench/locks.js growth    measures storage and memory as acquisitions add up
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readdirSync, statSync } from 'node:fs';
@@ -15,7 +17,10 @@ import { removeTree } from '../test/support/remove-tree.ts';
 /** Lets the members replace their state files, and finish their calls. */
 const SETTLE_MS = 3_000;
 
-/** Both programs and both agents share this process's heap. They contend for a new name each time. */
+/**
+ * Measures growth while two members contend for a new lock name each time. Both programs and both
+ * agents share this process's heap.
+ */
 const measureGrowth = async (directory: string): Promise<void> => {
   const collect = globalThis.gc ?? assert.fail('start Node with --expose-gc');
   const cluster = await startCluster({ masters: 2, directory });

@@ -1,10 +1,15 @@
 /**
- * npm run bench [-- --short] [--only NAME…] [--json FILE] [--doc] [--beside CHECKOUT] [--job DIRECTORY]
+ * Runs the benchmarks and prints their figures, such as the overhead per item, the cost of idle
+ * masters, and worker utilization.
  *
- * Prints what an item costs beside its command, what masters cost that wait, and how busy workers are.
- * `--doc` keeps it in docs/benchmarks.json, from which the page and the README have their figures; what is not measured stays.
- * `--beside` also prints the figures of another build, for the parts that can measure one, and keeps none of them.
- * `--job` names a job that large-job.ts has made, which spares `done` the making of that size.
+ *   npm run bench [-- --short] [--only NAME…] [--json FILE] [--doc] [--beside CHECKOUT] [--job DIRECTORY]
+ *
+ * - `--doc` saves the figures in docs/benchmarks.json, from which the docs and the README are
+ *   generated. Parts that were not measured keep their old figures.
+ * - `--beside` also prints the figures of another build, for the parts that support it. These are
+ *   never saved.
+ * - `--job` names a job created by large-job.ts, so that the `done` part need not generate one of
+ *   that size.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -74,13 +79,13 @@ const SCHEMA = 'flockstep-bench-v2';
 
 const pathOf = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const RECORD = pathOf('docs/benchmarks.json');
-/** Makes the pages, and the figures of the README, of what is kept. */
+/** The script that generates the docs and the README's figures from the saved results. */
 const GENERATE = pathOf('test/tools/docs/generate.mjs');
 
 const formatted = async (text: string): Promise<string> =>
   format(text, { ...(await resolveConfig(RECORD)), parser: 'markdown' });
 
-/** Four digits are more than a run is worth. */
+/** Rounds to four significant digits, which already exceeds the precision of a measurement. */
 const jsonOf = (record: BenchRecord): string => {
   const short = (_: string, value: unknown): unknown =>
     typeof value === 'number' ? Number(value.toPrecision(4)) : value;
@@ -144,7 +149,7 @@ if (load > where.processors / 2)
   );
 
 let record: BenchRecord = { schema: SCHEMA };
-/** Shown and kept at once: a part that fails later takes nothing back. */
+/** Prints and saves one part's results immediately, so that they survive if a later part fails. */
 const tell = async (part: BenchRecord, text: string): Promise<void> => {
   record = { ...record, ...part };
   process.stdout.write(`${await formatted(text)}\n`);

@@ -1,4 +1,4 @@
-/** An mpi4py program under flockstep.mpi, beside the same program on Open MPI. */
+/** Benchmarks an mpi4py program under flockstep.mpi, compared with the same program on Open MPI. */
 import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -18,7 +18,10 @@ const NAMES = {
   allreduce: '`allreduce` of a number',
   broadcast: '`Bcast` of 8 MB',
 };
-/** mpirun listens on all interfaces. A rank that waits must yield, because ranks outnumber processors. */
+/**
+ * mpirun listens on all interfaces, so it runs in a private network namespace. Waiting ranks must
+ * yield, because ranks outnumber CPUs.
+ */
 const MPIRUN = [
   ...['unshare', ...ISOLATED, 'mpirun', '--allow-run-as-root', '--oversubscribe'],
   ...['--mca', 'mpi_yield_when_idle', '1', '-n', RANKS],
@@ -106,7 +109,8 @@ export const benchMpi = async ({ short }: { readonly short: boolean }): Promise<
     oneMaster: [] as Figures[],
     twoMasters: [] as Figures[],
   };
-  // The launches take turns, so that a change in the machine's load reaches all of them.
+  // Alternate between the configurations, so that changes in the machine's load affect them
+  // equally.
   for (let round = 0; round < (short ? 1 : 3); round += 1)
     for (const name of ['openMpi', 'oneMaster', 'twoMasters'] as const)
       runs[name].push(await measure(LAUNCHES[name], python, short ? 0 : 1));

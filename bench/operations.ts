@@ -1,4 +1,7 @@
-/** The requests of a member on real NFS: a server and two clients, each a kernel of its own. */
+/**
+ * Counts each member's requests on real NFS, with a server and two clients that each run their own
+ * kernel.
+ */
 import assert from 'node:assert/strict';
 import { reasonToSkip } from '../test/rig/catalogue.ts';
 import { launchRig } from '../test/rig/launch.ts';

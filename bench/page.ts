@@ -22,7 +22,7 @@ interface Where {
   readonly fileSystem: string;
 }
 
-/** docs/benchmarks.json: each part as it was measured last. */
+/** The content of docs/benchmarks.json: the latest measurement of each part. */
 export interface BenchRecord {
   readonly schema: 'flockstep-bench-v2';
   readonly items?: ItemsPart & Where;
@@ -45,7 +45,7 @@ export interface BenchRecord {
   readonly renewal?: RenewalPart & Where;
 }
 
-/** Three significant digits; large figures whole. */
+/** Formats a figure with up to three significant digits, or as a whole number if it is large. */
 const figure = (value: number | null): string =>
   value === null
     ? 'not counted'

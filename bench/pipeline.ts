@@ -1,4 +1,7 @@
-/** A first and an unchanged run of three steps, beside Snakemake with the same commands. */
+/**
+ * Benchmarks the first run and an unchanged rerun of a three-step pipeline, compared with Snakemake
+ * running the same commands.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -79,7 +82,8 @@ export const benchPipeline = ({ short }: { readonly short: boolean }): PipelineP
   const peer = status === 0 ? `Snakemake ${stdout.trim()}` : null;
   const rows = (short ? [10] : [300, 3000]).flatMap((samples) => {
     const tools = [{ runBy: 'flockstep', lines: STEPS }];
-    // The default scheduler starts a solver for each decision, so the larger job goes without it.
+    // Snakemake's default scheduler starts a solver for each decision, so it is skipped for the
+    // larger job.
     if (peer !== null && samples <= 300) tools.push({ runBy: peer, lines: SNAKEMAKE });
     if (peer !== null)
       tools.push({ runBy: `${peer}, greedy scheduler`, lines: `${SNAKEMAKE} --scheduler greedy` });

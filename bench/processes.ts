@@ -1,4 +1,4 @@
-/** Ends masters, and reads the processor time and the memory of processes from /proc. */
+/** Stops masters, and reads the CPU time and memory usage of processes from /proc. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,7 @@ const childrenOf = (pid: number): number[] =>
     .filter((name) => /^[0-9]+$/.test(name) && statOf(name)?.[1] === String(pid))
     .map(Number);
 
-/** A process and what it has started. Finding them reads all of /proc. */
+/** A process and its descendants. Finding them requires scanning all of /proc. */
 export const treeOf = (pid: number): number[] => [pid, ...childrenOf(pid).flatMap(treeOf)];
 
 const sumOfStat = (pids: readonly number[], field: number): number =>
@@ -30,18 +30,24 @@ const TICK_MS = 10;
 export const processorMsOf = (pids: readonly number[]): number =>
   (sumOfStat(pids, 11) + sumOfStat(pids, 12)) * TICK_MS;
 
-/** Of a process and what it has started, while they live. */
+/** The CPU time of a process and its live descendants. */
 export const processorMsOfTree = (pid: number): number => processorMsOf(treeOf(pid));
 
 export const threadsOf = (pids: readonly number[]): number => sumOfStat(pids, 17);
 
-/** Resident bytes, of which a shared page counts in equal parts for the processes that map it. */
+/**
+ * The proportional set size in bytes: each shared page is divided equally among the processes that
+ * map it.
+ */
 export const proportionalMemoryOf = (pids: readonly number[]): number =>
   pids
     .map((pid) => /^Pss:\s+(\d+) kB/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8')))
     .reduce((sum, found) => sum + Number(found?.[1] ?? 0) * 1024, 0);
 
-/** The resident bytes of a process and what it has started: now, or the sum of their peaks. */
+/**
+ * The resident bytes of a process and its descendants: either the current total, or the sum of
+ * their peaks.
+ */
 export const memoryOfTree = (pid: number, field: 'VmRSS' | 'VmHWM'): number => {
   const status = readFileSync(`/proc/${pid}/status`, 'utf8');
   const own = Number(new RegExp(`^${field}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? 0) * 1024;
@@ -54,10 +60,13 @@ export const resetPeakMemory = (pids: readonly number[]): void => {
 };
 
 const STOP_MS_MAX = 20_000;
-/** Two signals that arrive together count as one. */
+/** The delay before the second signal, because two signals that arrive together are merged. */
 const SECOND_SIGNAL_MS = 300;
 
-/** TERM twice ends a master and its command; KILL, by process id, what does not obey. */
+/**
+ * Sends SIGTERM twice, which stops a master and its command. Sends SIGKILL to the master if it does
+ * not exit in time.
+ */
 export const stopMaster = async (master: ChildProcess): Promise<void> => {
   if (master.exitCode !== null || master.signalCode !== null) return;
   const ended = once(master, 'exit');

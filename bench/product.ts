@@ -1,4 +1,4 @@
-/** The built command line, as the benchmarks run it. */
+/** Locates the build of flockstep that the benchmarks run. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -11,7 +11,8 @@ export interface Build {
 
 /** The build in a checkout of the project. */
 export const buildIn = (checkout: string): Build => ({
-  // The file begins as a shell script, which sizes the thread pool of a master.
+  // Execute the file directly, because it starts as a shell script that sizes a master's thread
+  // pool.
   command: [join(checkout, 'dist/src/cli/main.js')],
   python: join(checkout, 'src/python'),
   checkout,
@@ -22,6 +23,6 @@ export const FLOCKSTEP = THIS_BUILD.command;
 
 const LAUNCHERS = /^(FLOCKSTEP|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
-/** Without what a launcher around the benchmark may have left in it. */
+/** The environment, without variables inherited from a launcher that started the benchmark. */
 export const environment = (): NodeJS.ProcessEnv =>
   Object.fromEntries(Object.entries(process.env).filter(([name]) => !LAUNCHERS.test(name)));

@@ -1,4 +1,7 @@
-/** Calls of a Python function per second, beside Dask and Parsl, with the `python3` of PATH. */
+/**
+ * Measures Python function calls per second, compared with Dask and Parsl, using the `python3` in
+ * PATH.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -71,7 +74,7 @@ export const benchPython = ({ short }: { readonly short: boolean }): PythonPart 
     ({ needs }) => spawnSync('unshare', [...ISOLATED_PYTHON, '-c', `import ${needs}`]).status === 0,
   );
   const runs = tools.map(({ name }) => ({ name, empty: [] as Timing[] }));
-  // The tools take turns, so that a change in the machine's load reaches all of them.
+  // Alternate between the tools, so that changes in the machine's load affect them equally.
   for (let round = 0; round < rounds; round++)
     for (const { name, empty } of runs) empty.push(time(name, emptyCalls, 0));
   const rows = runs.map(({ name, empty }) => ({

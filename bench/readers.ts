@@ -1,4 +1,7 @@
-/** What reading a finished job costs on a slow file server (slow_server.c), beside `cat` and `cp -r`. */
+/**
+ * Benchmarks reading a finished job on a slow file server (slow_server.c), compared with `cat` and
+ * `cp -r`.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +17,7 @@ export interface ReadersPart {
   readonly delayMs: number;
   readonly rows: readonly {
     readonly command: string;
-    /** The command of the row that this one is compared with. */
+    /** The baseline command that this row is compared with. */
     readonly peer: string;
     readonly seconds: number;
     readonly waits: number;
@@ -22,7 +25,7 @@ export interface ReadersPart {
   readonly skipped: readonly string[];
 }
 
-/** The first command of each group is its peer. `$0` is flockstep. */
+/** The first command in each group is the baseline for the others. `$0` is flockstep. */
 const GROUPS: readonly Readonly<Record<string, string>>[] = [
   {
     cat: 'cat in/*',
@@ -40,7 +43,7 @@ const GROUPS: readonly Readonly<Record<string, string>>[] = [
   },
 ];
 
-/** The inputs, and a tree with the same files as an export. */
+/** Creates the inputs, and a tree with the same files as an export. */
 const writeFiles = (root: string, items: number): void => {
   mkdirSync(join(root, 'in'));
   for (let item = 1; item <= items; item++) {

@@ -1,10 +1,10 @@
 /**
- * One master of the renewal benchmark, with a client identity of its own:
+ * One master of the renewal benchmark, which poses as a separate client:
  *
  *   node renewal-master.js DIRECTORY RANK SIZE INTERVAL_MS
  *
- * It prints a `Renewed` line for each renewal. After a line on standard input, it is granted every
- * lock of the proof, as a client is whose locks have become local.
+ * It prints a `Renewed` line for each renewal. Once it receives a line on standard input, all its
+ * lock attempts in the proof succeed, which simulates a client whose locks have become local.
  */
 import { join } from 'node:path';
 import { openHost, runMaster } from '../src/index.ts';
@@ -12,7 +12,7 @@ import { syntheticIdentity } from '../test/support/synthetic-client.ts';
 import type { LockDescriptor, LockPort } from '../src/base/ports/locks.ts';
 import { overriding } from '../test/support/overriding.ts';
 
-/** The totals are those since the process began. */
+/** The report of one renewal. The totals are cumulative since the process started. */
 export interface Renewed {
   readonly verified: boolean;
   readonly elapsedMs: number;
@@ -33,7 +33,7 @@ const breakableLock = (descriptor: LockDescriptor): LockDescriptor =>
     },
   });
 
-/** The locks of the ledger stay as they are. */
+/** Makes the proof's locks breakable. The ledger's locks are unaffected. */
 const breakable = (locks: LockPort): LockPort =>
   overriding(locks, {
     open: async (path, how) => {

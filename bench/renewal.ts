@@ -1,6 +1,6 @@
 /**
- * What a renewal of the lock's proof costs, and how soon all masters have ended after the lock
- * broke. The masters are processes of this host, each with a client identity of its own.
+ * Measures the cost of renewing the lock proof, and how soon all masters exit after the lock
+ * breaks. The masters are processes on this host, each posing as a separate client.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -17,7 +17,7 @@ const MASTER = fileURLToPath(new URL('renewal-master.js', import.meta.url));
 const SIZES = [2, 3, 4, 16];
 const INTERVAL_MS = 500;
 const RENEWALS = 10;
-/** The first renewal also creates files and compiles code. */
+/** The first renewal is not measured, because it also creates files and compiles code. */
 const WARM_UP = 1;
 const RUN_MS_MAX = 300_000;
 
@@ -28,12 +28,17 @@ export interface RenewalPart {
     readonly masters: number;
     /** The median duration of a renewal on root. */
     readonly renewalMs: number;
-    /** For one renewal and the interval before it: of root, and the mean of the other masters. */
+    /**
+     * The CPU time of one renewal and the interval before it, for root and for the average other
+     * master.
+     */
     readonly rootProcessorMs: number;
     readonly peerProcessorMs: number;
-    /** Of all masters, for one renewal. */
+    /** The lock attempts per renewal, summed over all masters. */
     readonly lockAttempts: number;
-    /** From the break of one client's lock, right after a renewal, to the last master's exit. */
+    /**
+     * The time from breaking one client's lock, right after a renewal, until the last master exits.
+     */
     readonly stopMs: number;
   }[];
 }
@@ -44,7 +49,7 @@ const startMaster = (root: string, rank: number, size: number) => {
   const master = { child, renewed: [] as Renewed[], errors: '', closed: once(child, 'close') };
   createInterface(child.stdout).on('line', (line) => master.renewed.push(JSON.parse(line)));
   child.stderr.on('data', (text) => (master.errors += text));
-  // A master that has ended is reported by its exit status.
+  // Ignore errors from writing to a master that has exited. Its exit status reports the problem.
   child.stdin.on('error', () => undefined);
   return master;
 };
@@ -94,7 +99,7 @@ const measure = async (masters: readonly Master[], renewals: number) => {
 const runJob = (size: number, renewals: number): Promise<RenewalPart['rows'][number]> =>
   inScratch(async (root) => {
     mkdirSync(join(root, 'in'));
-    // One command for each master, which it must end too.
+    // One item per master, so that each master also has a command to terminate.
     for (let item = 0; item < size; item++) writeFileSync(join(root, `in/${item}`), `${item}\n`);
     const masters = Array.from({ length: size }, (_, rank) => startMaster(root, rank, size));
     try {

@@ -1,4 +1,7 @@
-/** What a Python script costs when it runs first, and when all its calls are done already. */
+/**
+ * Measures the cost of a Python script on its first run, and on a rerun in which all its calls are
+ * already done.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

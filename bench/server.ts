@@ -1,4 +1,7 @@
-/** What a master gets done on a slow file server (slow_server.c), beside `xargs` and GNU parallel. */
+/**
+ * Measures a master's throughput on a slow file server (slow_server.c), compared with `xargs` and
+ * GNU parallel.
+ */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -18,17 +21,20 @@ type Plan = typeof FULL;
 const SHORT: Plan = { items: 8, workers: 4, commandSeconds: 0.01, delayMs: 0.1 };
 
 export interface ServerCost {
-  /** From the start of the first command to the end of the run. */
+  /** Items per second, from the start of the first command to the end of the run. */
   readonly perSecond: number;
   readonly seconds: number;
-  /** Of the whole run, for each item. */
+  /** The number of waits for the server per item, over the whole run. */
   readonly waits: number;
-  /** The same for the master's main thread. Null for the other tools. */
+  /** Like `waits`, but only for the master's main thread. Null for the other tools. */
   readonly blocking: number | null;
 }
 
 export interface ServerPart extends Plan {
-  /** A command of `file` writes one file. One of `from` copies that file. */
+  /**
+   * In the step `file`, each command writes one file. In the step `from`, each command copies that
+   * file.
+   */
   readonly rows: readonly {
     readonly runBy: string;
     readonly file: ServerCost;
@@ -40,7 +46,7 @@ export interface ServerPart extends Plan {
 interface Contestant {
   readonly name: string;
   readonly isMaster: boolean;
-  /** Each gets what its commands do first. */
+  /** The command lines of the two steps. `work` is the shell code that each command runs first. */
   readonly file: (work: string) => readonly string[];
   readonly from: (work: string) => readonly string[];
 }
@@ -70,7 +76,7 @@ const master = ({ command }: Build, list: string, workers: number): Contestant =
 
 interface Fixture extends Plan {
   readonly mount: Mount;
-  /** On the local disk. */
+  /** A directory on the local disk. */
   readonly scratch: string;
   readonly cwd: string;
 }
@@ -82,7 +88,8 @@ const costOf = async (
 ): Promise<ServerCost> => {
   const started = join(scratch, 'started');
   rmSync(started, { force: true });
-  // A script that names the file would depend on it.
+  // Pass the path in a variable, because flockstep would treat a file named in the script as a
+  // dependency.
   const env = { ...environment(), PARALLEL_HOME: scratch, STARTED: started };
   const [program = '', ...words] = contestant[step](`: >>"$STARTED"; sleep ${commandSeconds}`);
   const [logged, beganMs] = [statSync(mount.log).size, Date.now()];
@@ -91,7 +98,7 @@ const costOf = async (
   const endedMs = Date.now();
   assert.equal(status, 0, shellWords([program, ...words]));
   const threads = readFileSync(mount.log, 'latin1').slice(logged).split('\n').slice(0, -1);
-  // The main thread has the id of its process.
+  // The main thread's ID equals the process ID.
   const blocking = threads.filter((thread) => thread === `${child.pid}`).length;
   assert.ok(blocking > 0 || !contestant.isMaster, 'the started process is the master');
   return {
@@ -102,7 +109,7 @@ const costOf = async (
   };
 };
 
-/** A text says why there is none. */
+/** Builds and mounts the slow server. On failure, returns the reason as a string. */
 export const openServer = async (scratch: string, delayMs: number): Promise<Mount | string> => {
   const [program, back, point] = ['server', 'back', 'mount'].map((name) => join(scratch, name)) as [
     string,

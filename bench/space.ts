@@ -1,4 +1,7 @@
-/** What `gc` costs on jobs of two sizes, and the inodes of a pipeline whose first step it has freed. */
+/**
+ * Measures the cost of `gc` on jobs of two sizes, and the inodes that a pipeline uses after `gc`
+ * has freed its first step.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** What a run of a large job costs that has nothing to do, or only one new item. */
+/** Measures the cost of rerunning a large job that has nothing to do, or only one new item. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { appendFileSync, existsSync, readdirSync, statSync } from 'node:fs';
@@ -14,7 +14,9 @@ export interface UnchangedPart {
     readonly name: string;
     readonly processorSeconds: number;
     readonly megabytes: number;
-    /** The size of the files that the run has made or changed, and has left. */
+    /**
+     * The total size of the files that the run created or changed, and that still exist afterwards.
+     */
     readonly writtenKilobytes: number;
   }[];
   readonly skipped: readonly string[];

@@ -1,9 +1,9 @@
 /**
- * The gate: the tests that `.ci/run` runs after the quick set and the linters. `.ci/run --all` also runs
- * those that are not listed here.
+ * Defines the gate: the tests that `.ci/run` runs after the quick set (`npm test`) and the linters.
+ * `.ci/run --all` also runs the tests that are not listed here.
  *
- * A new mechanism gets one test with real processes here. Its further variants stay outside, unless they
- * catch a bug that the rest of the gate misses.
+ * For each new mechanism, add one test with real processes. Leave out its other variants, unless
+ * they catch a bug that the rest of the gate misses.
  */
 import { MUTANTS } from './mutants/catalogue.ts';
 import type { Tag } from './support/tags.ts';
@@ -13,10 +13,13 @@ type Entry = readonly [path: string, tag?: Tag];
 
 const RULES_AND_SIMULATIONS: readonly Entry[] = [['unit/'], ['tidy/'], ['model/'], ['calls/']];
 
-/** Released programs keep working, and stored jobs open. */
+/**
+ * Checks that programs written for earlier releases still work, and that their stored jobs still
+ * open.
+ */
 const RELEASES: readonly Entry[] = [['released/']];
 
-/** The commands and programs of the manual do what it shows. */
+/** Checks that the commands and programs in the manual behave as documented. */
 const MANUAL: readonly Entry[] = [
   ['process/docs/tutorial'],
   ['process/docs/manual'],
@@ -28,14 +31,20 @@ const MANUAL: readonly Entry[] = [
   ['process/docs/python-reference'],
 ];
 
-/** `npm run mutants` runs exactly these tests, so the gate catches every mutant that it catches. */
+/**
+ * The tests that `npm run mutants` runs. Including them ensures that the gate catches the same
+ * deliberate bugs.
+ */
 const NEEDED_BY_MUTANTS = MUTANTS.flatMap(({ tests, tag }) =>
   tests.map((file): Entry => (tag === undefined ? [file] : [file, tag])),
 );
 
-/** Each mechanism once with real processes, unless the manual or the quick set runs it. */
+/**
+ * One test with real processes for each mechanism that the manual's tests and the quick set do not
+ * cover.
+ */
 const MECHANISMS: Readonly<Record<string, Entry>> = {
-  // Outside systems
+  // External systems
   "V8's code cache": ['process/host/code-cache', '@gate'],
   'a shared file system': ['rig/rigs', '@gate'],
   'a batch system': ['process/jobs/scenarios-slurm', '@gate'],
@@ -102,7 +111,7 @@ const MECHANISMS: Readonly<Record<string, Entry>> = {
   'the compaction of the ledger': ['process/runner/compaction'],
   'a killed gc': ['process/jobs/gc', '@gate'],
 
-  // Readers
+  // Commands that read a job
   '--print': ['process/display/outputs', '@gate'],
   'incomplete results': ['process/jobs/incomplete-results'],
   'logs --follow': ['process/jobs/logs-follow', '@gate'],
@@ -172,12 +181,12 @@ export const GATE: readonly Entry[] = [
   ...REGRESSIONS,
 ];
 
-/** The files that the gate leaves out of the directories above. */
+/** Files in the directories above that are excluded from the gate. */
 export const OUTSIDE_GATE: readonly string[] = [
   // These test a harness, not the product.
   'calls/mutants',
   'calls/mutants-store',
   'model/storm-mutants',
-  // `calls/pure` and `calls/folder` run the same table without processes.
+  // `calls/pure` and `calls/folder` run the same conformance tests without child processes.
   'calls/processes',
 ];

@@ -2,10 +2,10 @@
  * Runs a whole cluster in one process. Its members have the same API as those of `join`. The
  * masters run either in memory and in virtual time (see src/testing/sim), or over a real directory.
  *
- * In memory, time passes only while the masters wait, so a member TTL of 30 s elapses instantly,
- * and a run is determined by the seed and the test. That does not hold if the test waits for real
- * I/O, because virtual time advances meanwhile. In a directory, members cannot be killed or paused,
- * because they share this process.
+ * In memory, the clock jumps ahead whenever all masters are waiting, so a member TTL of 30 s
+ * elapses instantly. A run is deterministic for a given seed, unless the test waits for real I/O,
+ * during which virtual time keeps advancing. In a real directory, members cannot be killed or
+ * paused, because they share this process.
  */
 import { FlockstepError, refuseUsage } from '../base/errors/errors.ts';
 import { simulate, type SimulatedMaster, type SimulatedWorld } from './sim/index.ts';

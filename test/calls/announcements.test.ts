@@ -1,4 +1,8 @@
-/** Announcements: what is announced in which room, and what a frame may carry without harm. */
+/**
+ * Tests how a master announces its mail (remote calls and their answers) in its register, the small
+ * file in which it publishes its state. Covers which mail gets the limited space, and which
+ * contents are safe in a frame (one write of the register).
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -86,7 +90,7 @@ test('newer messages cannot starve older ones of space in the register', () => {
       for (const oldest of [oldestCall, oldestAnswer])
         if (oldest !== undefined)
           assert.ok(!after.waiting.includes(oldest), 'the oldest of its kind has its room');
-      // Answers alone: an answer that had its room keeps it.
+      // If only answers are waiting, an announced answer stays announced when more arrive.
       const answers = first.filter(({ kind }) => kind !== 'call');
       if (answers.length === first.length) {
         const laterAnswers = kept.filter(({ kind }) => kind !== 'call');

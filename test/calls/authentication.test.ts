@@ -1,4 +1,7 @@
-/** Credentials, verifiers, mailboxes: vectors, and every way of being wrong. */
+/**
+ * Tests the authentication of remote calls by credential, verifier (an HMAC under the cluster key)
+ * and sender's mailbox, using fixed test vectors and every kind of invalid input.
+ */
 import assert from 'node:assert/strict';
 import { createHmac } from 'node:crypto';
 import { chmodSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -86,7 +89,7 @@ test("a call's signature is an HMAC-SHA256 of a domain prefix and all fields exc
     .update(`flockstep-call-verifier-v1\0${JSON.stringify(rest)}`)
     .digest('hex');
   assert.deepEqual(opened.value.verifier, { flavor: 537_001_985, body: right });
-  // Fixed: other versions must make the same.
+  // This format is fixed, because other releases must compute the same fingerprint.
   assert.equal(
     keyFingerprint(KEY),
     createHmac('sha256', KEY).update('flockstep-cluster-key-v1\0').digest('hex'),
@@ -111,7 +114,7 @@ test('a call with a missing, malformed or wrong signature is rejected with BADVE
   assert.deepEqual(judge(signEnvelope(callBy(credential), OTHER)), badVerf);
   assert.deepEqual(judge(signEnvelope(callBy(credential), null)), badVerf);
   assert.deepEqual(judge(good, OTHER), badVerf);
-  // A verifier that cannot be judged is no verifier.
+  // Without a key, the verifier cannot be checked, so it is rejected.
   assert.deepEqual(judge(good, null), badVerf);
   const { body } = good.verifier;
   for (const verifier of [

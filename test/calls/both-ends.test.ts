@@ -1,6 +1,7 @@
 /**
- * Requester and replier of the product together, over the simulated directory, journal and outbox
- * included; the replier is killed again and again at its named points.
+ * Tests the real requester (caller) and replier (callee) together over a simulated directory,
+ * including the replier's journal and the requester's outbox (its log of sent calls). The replier
+ * is killed repeatedly at its named crash points.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -36,12 +37,12 @@ const digestOf = (steps: CallStep[]): string =>
 interface Trial {
   readonly seed: string;
   readonly options?: WorldOptions;
-  /** The replier dies at every so many-th of its named points; 0 = never. */
+  /** Kills the replier at every n-th crash point that it reaches; 0 means never. */
   readonly killEvery: number;
   readonly withOutbox: boolean;
 }
 
-/** A process that is killed while it starts leaves a failed start. */
+/** Restarts the replier if it is down. Ignores the error if it is killed again during startup. */
 const revive = async (world: FolderWorld): Promise<void> => {
   if (!world.isDown) return;
   await world.begin().catch((error: unknown) => {
@@ -132,7 +133,7 @@ for (const withOutbox of [false, true])
       const seed = `kill ${killEvery}`;
       const counts = await runTrial({ seed, killEvery, withOutbox });
       assert.ok((counts['kills'] ?? 0) > 0);
-      // The table survives, so nobody is in doubt.
+      // The slot table survives each crash, so no call has an unknown outcome.
       assert.equal(counts['replied'], CALLS, JSON.stringify(counts));
     });
 

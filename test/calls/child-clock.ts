@@ -1,16 +1,16 @@
 /**
- * Time and rest in a child whose test moves its clock: nothing waits for real time but what the disk
- * takes, and a step is over when no file operation is under way any more.
+ * A manual clock for a child process, advanced by the parent test. Only disk operations take real
+ * time. A test step is complete when no file operation is in progress.
  */
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import type { Clock } from '../../src/base/ports/clock.ts';
 
-/** Kinds of pending work that come to an end by themselves. */
+/** Types of active Node resources that complete without outside help. */
 const PASSING: ReadonlySet<string> = new Set(['FSReqCallback', 'FSReqPromise', 'Timeout']);
 
 const TURNS = 3;
 
-/** Resolves when nothing happens any more without the clock or somebody outside. */
+/** Resolves when the process is idle, and only the clock or another process can wake it. */
 export const rest = async (): Promise<void> => {
   for (let quiet = 0; quiet < TURNS;) {
     await setImmediate();
@@ -56,14 +56,14 @@ export class ChildClock implements Clock {
     });
   }
 
-  /** Infinity when nobody waits. */
+  /** The time of the earliest timer, or Infinity if there is none. */
   get nextMs(): number {
     let nextMs = Infinity;
     for (const { atMs } of this.#timers) nextMs = Math.min(nextMs, atMs);
     return nextMs;
   }
 
-  /** Lets time pass, with rest at every moment for which somebody waits. */
+  /** Advances the clock, stopping at each timer until the process is idle again. */
   async advance(ms: number): Promise<void> {
     const untilMs = this.#nowMs + ms;
     while (this.nextMs <= untilMs) {
@@ -74,7 +74,7 @@ export class ChildClock implements Clock {
     this.#nowMs = untilMs;
   }
 
-  /** Wakes whoever's time has come. */
+  /** Fires all timers that are due. */
   ring(): void {
     for (const { atMs, ring } of [...this.#timers]) if (atMs <= this.#nowMs) ring();
   }

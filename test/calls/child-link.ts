@@ -1,6 +1,6 @@
 /**
- * A child process that is asked questions over its channel, one after the other. Its death is an
- * answer too: what was asked then resolves to null.
+ * Lets a test send requests to a child process over its IPC channel, one at a time. If the child
+ * dies, pending requests resolve to null.
  */
 import { fork, type ChildProcess } from 'node:child_process';
 import { resolve } from 'node:path';
@@ -19,7 +19,7 @@ interface ChildAnswer {
 
 type Handlers = Readonly<Record<string, (...args: never[]) => unknown>>;
 
-/** In the child: answers what it is asked. */
+/** Runs in the child, and answers the parent's requests with `handlers`. */
 export const serve = (handlers: Handlers): void => {
   process.on('message', ({ id, what, args }: Question) => {
     const work = async (): Promise<ChildAnswer> => {
@@ -33,7 +33,7 @@ export const serve = (handlers: Handlers): void => {
     };
     void work().then((answer) => process.send?.(answer));
   });
-  // Nobody is left who could stop it.
+  // Exit with the parent, because no other process would stop this one.
   process.on('disconnect', () => process.exit(0));
 };
 
@@ -45,12 +45,12 @@ interface Waiting {
 export class ChildLink {
   readonly child: ChildProcess;
   private readonly waiting = new Map<number, Waiting>();
-  /** Resolves when it is gone. */
+  /** Resolves when the child has exited. */
   readonly ended: Promise<void>;
   private asked = 0;
   isDead = false;
 
-  /** `program` is a compiled module, by its path from this one. */
+  /** `program` is the path of a compiled module, relative to this file. */
   constructor(program: string, plan: object, environment: NodeJS.ProcessEnv = {}) {
     this.child = fork(resolve(import.meta.dirname, program), [JSON.stringify(plan)], {
       stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
@@ -62,7 +62,7 @@ export class ChildLink {
       if (error === undefined) waiting?.resolve(value);
       else waiting?.reject(Object.assign(new Error(error.message), { code: error.code }));
     });
-    // A question on its way into a process that has just died is no error.
+    // Ignore the error from sending a request to a child that has just died.
     this.child.on('error', () => undefined);
     this.ended = new Promise((resolve) => {
       this.child.once('exit', () => {
@@ -74,7 +74,7 @@ export class ChildLink {
     });
   }
 
-  /** Null when it has died. */
+  /** Calls the handler `what` in the child. Resolves to null if the child has died. */
   ask<T>(what: string, ...args: readonly unknown[]): Promise<T | null> {
     if (this.isDead) return Promise.resolve(null);
     this.asked += 1;
@@ -85,7 +85,7 @@ export class ChildLink {
     });
   }
 
-  /** kill -9; resolves when it is gone. */
+  /** Sends SIGKILL, and resolves when the child has exited. */
   async kill(): Promise<void> {
     if (!this.isDead) this.child.kill('SIGKILL');
     await this.ended;

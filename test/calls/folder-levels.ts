@@ -1,4 +1,7 @@
-/** What only a level with files, and only a simulated one, can do: for FolderWorld. */
+/**
+ * Implements direct file access (`FileLevel`) and fault injection (`ScriptLevel`) for
+ * `FolderWorld`, the fixture that runs remote-call tests over a simulated directory.
+ */
 import assert from 'node:assert/strict';
 import { type FileOperation, SHARED_ROOT } from '../../src/testing/sim/index.ts';
 import { layout } from '../../src/base/records/layout.ts';

@@ -1,6 +1,8 @@
 /**
- * The replier of the product over the simulated directory, with its journal and mail by listings: one
- * process in virtual time that can be killed at any named point. Whoever asks writes files.
+ * A test fixture that runs the real replier (the callee of remote calls) and its journal over a
+ * simulated directory. The replier is one simulated process in virtual time, and can be killed at
+ * any named crash point. Tests send calls by writing files, which the replier finds by listing
+ * directories.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -41,15 +43,18 @@ import {
 export type Point = ReplierPoint | `journal ${JournalPoint}`;
 
 const GROW_MS = 2_000;
-/** Operations take no time here: after this long all that can happen without time has happened. */
+/**
+ * Simulated operations take no time here, so this delay lets all work finish that is not waiting
+ * for a timer.
+ */
 const TICK_MS = 1e-6;
-/** `settle` lets at most this much time pass: less than anything waits for. */
+/** The most virtual time that `settle` lets pass. It is too short to trigger any timeout. */
 const SETTLE_MS = 500;
 
 const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
-/** Broken parts of the replier, for tests of the tests. */
+/** Substitutes a deliberately broken replier, to check that the tests detect it. */
 export interface FolderParts {
   readonly replier?: (context: ConstructorParameters<typeof Replier>[0]) => Replier;
 }
@@ -62,9 +67,9 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   readonly options;
   readonly files: FileLevel;
   readonly script: ScriptLevel;
-  /** Called once, between two lives. */
+  /** Called once, during the next restart, before the new replier starts. */
   beforeStart: () => void = () => undefined;
-  /** Called at every named point of the replier and of its journal. */
+  /** Called at every named crash point of the replier and its journal. */
   onPoint: (point: Point) => void = () => undefined;
   readonly marks = new Set<string>();
   readonly acts: string[] = [];
@@ -76,10 +81,13 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   private scripted: ScriptedMail | null = null;
   private listing: ListingMail | null = null;
   private state: ReplierState | null = null;
-  /** A procedure has broken: its request is tried again after a pause, which `settle` lets pass. */
+  /**
+   * True once a procedure has thrown. Its request is retried after a pause, which `settle` waits
+   * out.
+   */
   private hasThrown = false;
   private readonly copied = new Set<string>();
-  /** Texts among the replies that the replier did not put there. */
+  /** The contents of reply files that were written by the test instead of the replier. */
   private readonly foreign = new Set<string>();
 
   private constructor(sim: SimulatedWorld, options: WorldOptions, parts: FolderParts) {
@@ -123,7 +131,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     return `epochs/${this.epoch}/call-journals/${REPLIER}`;
   }
 
-  /** A new process on what the old one has left. */
+  /** Starts a new replier process on the files that the previous one left. */
   async begin(): Promise<void> {
     const master = this.sim.createMaster({ client: 0 });
     this.master = master;
@@ -167,7 +175,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     });
     this.running = replier;
     this.state = null;
-    // A process that dies in the middle never comes back from this.
+    // This promise may never settle if the process is killed during startup.
     const started = replier.start().then(
       () => 'started' as const,
       (error: unknown) => {
@@ -184,7 +192,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     this.master?.kill();
   }
 
-  /** The host loses power: what was not synced may be gone. */
+  /** Simulates a power failure on the replier's host, which may lose unsynced data. */
   powerLoss(): void {
     this.sim.crashClient(0);
   }
@@ -244,7 +252,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     return reportedIn(mailbox, name);
   }
 
-  /** The call goes; the replier sees that and takes back what answered it. */
+  /** Removes a call, and lets the replier notice this and remove its answer. */
   async withdraw(from: string, name: string): Promise<void> {
     this.mail.sparse.delete(name);
     await this.vanish(from, name);
@@ -287,7 +295,8 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
   }
 
   async jumpWallClock(): Promise<void> {
-    // Its context has a monotonic clock alone, and simulated files have no times.
+    // Nothing to do: the replier has only a monotonic clock, and simulated files have no
+    // timestamps.
   }
 
   async release(gate: string, how: 'return' | 'throw'): Promise<void> {
@@ -305,7 +314,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     this.killAt((point) => wanted.includes(point));
   }
 
-  /** Kills the process at the first such point. */
+  /** Kills the replier at the first crash point that satisfies `isThere`. */
   killAt(isThere: (point: Point) => boolean): void {
     this.onPoint = (point) => {
       if (!isThere(point)) return;
@@ -360,7 +369,7 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
     this.kill();
   }
 
-  /** One round of the replier; gives when the next one is due on its clock. */
+  /** Lets the replier poll once. Returns the time, on its clock, when the next poll is due. */
   poll(): number {
     if (this.isDown) return Infinity;
     try {
@@ -373,7 +382,10 @@ export class FolderWorld extends MailboxFiles implements RowWorld {
 
   // --- inside -----------------------------------------------------------------------------------
 
-  /** Of whole milliseconds, so that the ticks of `settle` are no time. */
+  /**
+   * Rounds a clock down to whole milliseconds, so that the replier does not see the tiny delays in
+   * `settle`.
+   */
   private wholeClock(clock: Clock): Pick<Clock, 'now' | 'sleep'> {
     return {
       now: () => Math.floor(clock.now()),

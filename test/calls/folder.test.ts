@@ -1,4 +1,7 @@
-/** The rows of the conformance table on the replier over the simulated directory. */
+/**
+ * Runs the slot-table conformance tests (the rows described in slot-conformance.md) against the
+ * callee, over a simulated directory.
+ */
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';
 import { FolderWorld } from './folder-world.ts';

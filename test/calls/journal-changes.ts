@@ -1,4 +1,7 @@
-/** Records and random histories of changes for tests of the journal. */
+/**
+ * Sample records and random change histories for testing the journal, the log in which the callee
+ * of remote calls stores its slot tables.
+ */
 import * as fc from 'fast-check';
 import type { SlotRecord } from '../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import type {
@@ -52,11 +55,11 @@ export const pendingOf = (index: number): PendingEffect => ({
   effect: { index },
 });
 
-/** A procedure whose state is a sum. */
+/** The reducer of a test procedure whose state is the sum of its effects. */
 export const reduceSum: EffectReducer = (_procedure, state, effect) =>
   ((state as number | undefined) ?? 0) + (effect as { add: number }).add;
 
-/** Plain objects, as JSON gives them. */
+/** Like `fc.record`, but generates only plain objects, as `JSON.parse` does. */
 const record = <T>(model: { [K in keyof T]: fc.Arbitrary<T[K]> }): fc.Arbitrary<T> =>
   fc.record(model, { noNullPrototype: true }) as fc.Arbitrary<T>;
 
@@ -106,7 +109,7 @@ const change: fc.Arbitrary<CallTableChange> = fc.oneof(
   id.map((index) => ({ kind: 'applied', mark: pendingOf(index).mark }) as const),
 );
 
-/** Commits of a history. */
+/** Generates a history: a list of commits, each of which is a list of changes. */
 export const changesArbitrary: fc.Arbitrary<CallTableChange[][]> = fc.array(
   fc.array(change, { maxLength: 4 }),
   { maxLength: 12 },

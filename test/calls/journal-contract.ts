@@ -1,5 +1,6 @@
 /**
- * What a journal must do over real files and over simulated ones: both run this one suite.
+ * Contract tests for the journal, the append-only log that makes remote calls durable. The same
+ * suite runs on real and simulated files.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -8,9 +9,9 @@ import type { JournalFiles } from '../../src/base/ports/journal.ts';
 import { Journal, type JournalPoint } from '../../src/coordinator/rpc/journal.ts';
 
 export interface JournalSubject {
-  /** Files of one journal, as another process on the same host would open them. */
+  /** Opens the journal's files afresh, as another process on the same host would. */
   files(): JournalFiles;
-  /** Puts a file below the journal's directory as somebody else would. */
+  /** Writes a file directly into the journal's directory, bypassing the journal. */
   put(name: string, text: string): void;
   names(): string[];
   remove(name: string): void;
@@ -185,7 +186,7 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     for (const [text, lines, isCut] of [
       ['a\n \nb\nhal\0\0\0\0f\nc\n\0\0', ['a', 'b', 'hal'], true],
       ['a\n \nb\n\0\0\0\nc\n\0\0', ['a', 'b'], false],
-      // The mark of the group itself is missing.
+      // The marker line (a single space) of this group of lines is itself missing.
       ['a\n\0\0b\nc\n\0\0', ['a'], false],
       ['a\n ', ['a'], false],
       ['\0\0\0\0\0\0', [], false],

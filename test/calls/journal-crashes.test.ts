@@ -1,4 +1,7 @@
-/** A journal whose process is killed, or whose host loses power, at every named act in turn. */
+/**
+ * Tests the recovery of the remote-call journal after its writer is killed, or its host loses
+ * power, at each named crash point in turn.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Journal, JOURNAL_POINTS } from '../../src/coordinator/rpc/journal.ts';
@@ -6,14 +9,20 @@ import { SimulatedCrash, simulate, type SimulatedWorld } from '../../src/testing
 
 const PATH = 'epochs/e/call-journals/rank-0';
 
-/** What was acknowledged; `begun` are lines that may be there or not. */
+/**
+ * `kept` holds the acknowledged lines, which must survive. `begun` holds unacknowledged lines,
+ * which may or may not survive. `lives` holds the journal generations opened so far.
+ */
 interface Reported {
   kept: string[];
   begun: string[];
   lives: number[];
 }
 
-/** A life of a writer that stops for ever at the `count`-th act of this name. */
+/**
+ * Runs one writer process, which passes `stop.point` `stop.count` times and crashes when it next
+ * gets there. Returns whether it crashed.
+ */
 const live = async (
   world: SimulatedWorld,
   reported: Reported,
@@ -35,7 +44,8 @@ const live = async (
   const work = async (): Promise<void> => {
     const { life, contents } = await journal.open(master.ports.incarnation);
     const lines = contents.isCut ? contents.lines.slice(0, -1) : contents.lines;
-    // A snapshot says which lines it stands for; leftovers before it count no more.
+    // A snapshot (`all:`) lists the lines that it replaces, so any lines left before it are
+    // ignored.
     const start = lines.findLastIndex((line) => line.startsWith('all:'));
     const found = [...(lines[start]?.slice(4).split(',') ?? []), ...lines.slice(start + 1)].filter(
       (line) => line !== '',
@@ -59,7 +69,7 @@ const live = async (
     await snapshot();
     await append(`${life}d`);
   };
-  // A dead process never comes back from what it waits for.
+  // The pending operations of a killed process never settle, so also poll for its death.
   const ended = work().then(
     () => undefined,
     (error: unknown) => {

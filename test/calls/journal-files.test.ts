@@ -1,4 +1,7 @@
-/** Journals over real and simulated files: the contract, and every crash and error point. */
+/**
+ * Tests the remote-call journal on real and simulated files: the shared contract suite, and every
+ * point at which it can crash or fail.
+ */
 import {
   mkdirSync,
   mkdtempSync,

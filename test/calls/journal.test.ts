@@ -1,4 +1,7 @@
-/** The journal as text: what is written, and what comes back of lines that are whole, cut or damaged. */
+/**
+ * Tests the text format of the remote-call journal: the lines that are written, and the state
+ * recovered from intact, truncated or damaged lines.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -40,7 +43,7 @@ const write = (commits: readonly (readonly CallTableChange[])[]): Written => {
   return { lines, table, position };
 };
 
-/** Recovery by the life after the one that wrote. */
+/** Recovers the table from `lines`, as the writer's successor would after a restart. */
 const read = (lines: readonly string[], isCut = false): JournalRecovery => {
   const outcome = recover({ lines, isCut }, { life: LIFE + 1, reduce: reduceSum });
   if (outcome.kind === 'refused') return outcome;
@@ -69,7 +72,7 @@ const base: readonly (readonly CallTableChange[])[] = [
 const S1 = sessionOf(1, 1).session;
 const S2 = sessionOf(2, 1).session;
 
-/** Another text of the same length, damaged in one place. */
+/** Corrupts the character at `index` without changing the length of the text. */
 const flipAt = (text: string, index: number): string =>
   `${text.slice(0, index)}${text[index] === '#' ? '%' : '#'}${text.slice(index + 1)}`;
 
@@ -98,7 +101,7 @@ test('every field survives compaction, over random histories', () => {
       const compacted = recovered(read([snapshot.line]));
       assert.deepEqual(compacted.table, first.table);
       assert.equal(compacted.position.number, first.position.number + 1);
-      // And what follows a snapshot means the same as what follows the lines it replaced.
+      // Later commits have the same effect after a snapshot as after the lines that it replaced.
       let position = snapshot.position;
       const more = after.map((changes) => {
         const next = commitLine(position, changes);
@@ -208,7 +211,8 @@ test("recovery fails with an explanation if a corrupt journal line changed a pro
   const { lines } = write([...base, effect, [{ kind: 'session-gone', session: S2 }]]);
   golden(t, refusal(read(lines.with(6, 'x'))));
   golden(t, refusal(read(lines.toSpliced(6, 1))));
-  // Also as the last one, when it can still be read.
+  // Recovery is also refused if the damaged line is the last one, provided that it can still be
+  // parsed.
   const text = lines[6] as string;
   const last = flipAt(text, text.indexOf('"workDigest":"') + 20);
   golden(t, refusal(read([...lines.slice(0, 6), last])));
@@ -219,7 +223,7 @@ test('recovery fails if two adjacent journal lines are lost and the affected ses
   golden(t, refusal(read(lines.toSpliced(2, 2))));
   golden(t, refusal(read(lines.with(2, 'x').with(3, 'y'))));
   golden(t, refusal(read(lines.slice(2))));
-  // One of them still says what it was.
+  // Recovery succeeds if one of the two damaged lines can still be parsed.
   const text = lines[2] as string;
   const lenient = flipAt(text, text.indexOf('"requester":"') + 14);
   const outcome = recovered(read(lines.with(2, lenient).with(3, 'y')));

@@ -1,4 +1,7 @@
-/** What the rows are written with: one who asks, his sessions, and the standard observations. */
+/**
+ * Helpers for the slot-table conformance tests (slot-conformance.md): a test caller, its sessions,
+ * and common assertions about the replier (callee).
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import {
@@ -41,7 +44,7 @@ export interface Asked {
 
 const hex32 = (text: string): string => createHash('md5').update(text).digest('hex');
 
-/** One who asks, through the mailbox of his endpoint. */
+/** A test caller, which sends calls through the mailbox directory of its endpoint. */
 export class Peer {
   readonly world: RowWorld;
   readonly endpoint: string;
@@ -55,7 +58,7 @@ export class Peer {
     this.credential = credentialOf({ id, groups: ['users'] }, 'host-a');
   }
 
-  /** The same mailbox, another principal. */
+  /** Returns a caller that uses the same mailbox but authenticates as a different principal. */
   as(id: string, groups: readonly string[] = ['users'], machine = 'host-a'): Peer {
     const other = new Peer(this.world, this.endpoint);
     other.credential = credentialOf({ id, groups }, machine);
@@ -99,18 +102,21 @@ export class Peer {
     return `${hex32(this.endpoint)}.o${(this.#openings += 1)}`;
   }
 
-  /** Posts, lets the replier work, and looks; what was told stays there. */
+  /**
+   * Posts a call, lets the replier run, and returns the answer, if any. The call and its answer
+   * stay in the mailbox.
+   */
   async tell(name: string, text: string): Promise<SeenAnswer | null> {
     await this.world.post(this.endpoint, name, text);
     await this.world.settle();
     return this.world.answerTo(this.endpoint, name);
   }
 
-  /** The same, and takes what was told. */
+  /** Like `tell`, but requires an answer, and then removes the call and the answer. */
   async ask(name: string, text: string): Promise<SeenAnswer> {
     let answer = await this.tell(name, text);
     if (answer === null) {
-      // Text that looks torn is looked at again.
+      // If a call looks partly written, the replier waits for `growMs` and reads it again.
       await this.world.advance(this.world.growMs + 1);
       await this.world.settle();
       answer = await this.world.answerTo(this.endpoint, name);
@@ -136,7 +142,7 @@ export class Peer {
     return this.opening('create-session', creation(clientId, sequence, asked));
   }
 
-  /** Client and session in one. */
+  /** Registers a client and creates a session for it. */
   async connect(asked: Asked = {}, owner = `owner-${this.endpoint}`): Promise<Session> {
     const { clientId, sequence } = await this.identify(owner);
     return new Session(this, clientId, resultOf(await this.create(clientId, sequence, asked)));
@@ -217,7 +223,10 @@ export class Session {
     return this.peer.ask(this.name(slot, sequence), this.text(slot, sequence, steps, change));
   }
 
-  /** Executed now, once, and the slot moved. Work must differ from any before. */
+  /**
+   * Sends a call, and asserts that it executes exactly once and advances the slot. `steps` must
+   * differ from those of any earlier call.
+   */
   async executes(
     slot: number,
     sequence: number,
@@ -244,7 +253,10 @@ export const bodyOf = (answer: SeenAnswer): ReplyBody => {
   return answer.reply.body as ReplyBody;
 };
 
-/** A settled reply whose header is fine, whatever its steps say. */
+/**
+ * Asserts that the answer is a reply with an OK header, and returns its body. Individual steps may
+ * still have failed.
+ */
 export const okBody = (answer: SeenAnswer): ReplyBody => {
   assert.equal(answer.as, 'reply', JSON.stringify(answer.reply));
   assert.equal(answer.reply.accepted?.status, ACCEPT.SUCCESS);
@@ -260,13 +272,13 @@ export const resultOf = (answer: SeenAnswer): object => {
   return last;
 };
 
-/** The header was refused so. */
+/** Asserts that the call was refused with `status` in the header. */
 export const headerSays = (answer: SeenAnswer, status: RpcStatus): void => {
   assert.equal(answer.as, 'refusal', JSON.stringify(answer.reply));
   assert.equal(statusName(answer.reply.header?.status ?? -1), statusName(status));
 };
 
-/** The last step that ran ended so. */
+/** Asserts that the last executed step ended with `status`, and returns the body. */
 export const bodySays = (answer: SeenAnswer, status: RpcStatus): ReplyBody => {
   const body = bodyOf(answer);
   assert.equal(statusName(body.status), statusName(status), JSON.stringify(body));
@@ -278,7 +290,7 @@ export const acceptSays = (answer: SeenAnswer, status: number): void => {
   assert.equal(answer.reply.accepted?.status, status, JSON.stringify(answer.reply));
 };
 
-/** Reply body identical, byte for byte. */
+/** Asserts that two replies have byte-identical bodies. */
 export const sameBody = (a: SeenAnswer, b: SeenAnswer): void =>
   assert.equal(JSON.stringify(b.reply.body), JSON.stringify(a.reply.body), 'the same body');
 
@@ -292,10 +304,13 @@ const looks = async (session: Session): Promise<string> => {
   return JSON.stringify({ slots, client, clients, sessions, cachedBytes });
 };
 
-/** NX + SU + LU: neither slots nor client nor lease nor effects move while this is done. */
+/**
+ * Asserts that `act` executes nothing and leaves the session's slots, client record and lease
+ * unchanged (outcomes NX, SU and LU in slot-conformance.md).
+ */
 export const untouched = async <T>(session: Session, act: () => Promise<T>): Promise<T> => {
   const { world } = session.peer;
-  // A renewal within the same millisecond would not be seen.
+  // Advance the clock, because a lease renewal within the same millisecond would go undetected.
   await world.advance(7);
   const before = [await looks(session), await world.effects('')];
   const value = await act();
@@ -303,7 +318,7 @@ export const untouched = async <T>(session: Session, act: () => Promise<T>): Pro
   return value;
 };
 
-/** Lease renewed while this is done. */
+/** Asserts that `act` renews the client's lease. */
 export const renewing = async <T>(session: Session, act: () => Promise<T>): Promise<T> => {
   const { world } = session.peer;
   const leaseMs = async (): Promise<number> =>

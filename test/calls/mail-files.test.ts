@@ -1,4 +1,7 @@
-/** Mail on a real directory: what may lie in a mailbox, and how frames share their room. */
+/**
+ * Tests mail (remote calls and their answers) on a real directory: which files in a mailbox are
+ * accepted, and how mail shares the limited space in a master's register (its state file).
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Two members of a view over simulated or real files, for the tests of mail. */
+/**
+ * A fixture for testing mail (remote calls and their answers): two members of one view, on
+ * simulated or real files.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,7 +26,7 @@ export interface Subjects {
   readonly a: Member;
   readonly b: Member;
   readonly ports: readonly [MemberPorts, MemberPorts];
-  /** Names of files below the folders of calls. */
+  /** Lists the files in the call directories. */
   readonly files: () => readonly string[];
 }
 
@@ -82,7 +85,10 @@ export const large = (mark: string): string =>
   sealText({ schema: 'x', mark, fill: 'z'.repeat(20_000) });
 export const MAX = 1024 * 1024;
 
-/** What is announced to a member that has just read the registers, as its main loop does all the time. */
+/**
+ * Returns the mail announced to a member. First reads its peers' registers (state files), as its
+ * main loop would.
+ */
 export const announcedTo = ({ peers, mail }: Member): readonly Announcement[] => {
   peers.pollAll();
   return mail.announced();

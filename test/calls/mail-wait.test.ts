@@ -1,10 +1,16 @@
-/** How often whoever waits for mail reads registers: quickly while some is expected, else seldom. */
+/**
+ * Tests how often a master that waits for calls or replies polls its peers' registers (state
+ * files): frequently while it expects a message, and rarely otherwise.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
 import { MailWait } from '../../src/coordinator/rpc/mail-wait.ts';
 
-/** One that looks in virtual time. A look that takes time asks a server. */
+/**
+ * Creates a `MailWait` that polls in virtual time. A nonzero `lookMs` simulates polls that go to a
+ * file server.
+ */
 const worldOf = ({ hasCalls = false, lookMs = 0 } = {}) => {
   const world = { now: 0, looks: [] as number[], newsAt: Infinity, nudges: 0 };
   const hooks = { onSleep: (untilMs: number): void => void (world.now = untilMs) };

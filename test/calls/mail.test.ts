@@ -1,4 +1,7 @@
-/** Mail between two members of a view: one contract on simulated and on real files. */
+/**
+ * Tests mail (remote calls and their answers) between two members of a view. The same cases run on
+ * simulated and real files.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealText } from '../../src/base/records/envelope.ts';
@@ -101,7 +104,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
       assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
       assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
       assert.equal(await a.mail.post('rank-1', 'call', mark, make('2')), 'conflict');
-      // A reply under that name is another thing.
+      // A reply does not conflict with a call of the same name.
       assert.equal(await b.mail.post('rank-0', 'reply', mark, make('2')), 'posted');
     }
     assert.equal(files().length, 2);
@@ -152,7 +155,8 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     const session = randomSession();
     const names = Array.from({ length: 48 }, (_, slot) => `${session}.${slot}.1`);
     const taken = new Set<string>();
-    // Some fit beside others, some would fit an empty frame only.
+    // Some calls fit in the sender's register (state file) alongside others; the larger ones would
+    // only fit alone.
     const fill = (name: string): string =>
       sealText({ name, fill: 'q'.repeat(name.endsWith('2.1') ? 1_700 : 600) });
     for (const name of names) await a.mail.post('rank-1', 'call', name, fill(name));

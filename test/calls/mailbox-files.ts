@@ -1,4 +1,7 @@
-/** The mailboxes of a replier in simulated files, as an administrator sees and changes them: at once. */
+/**
+ * Gives tests direct access to the simulated mailboxes of a replier: the directories that hold the
+ * calls to it and its answers. Reads and writes take effect immediately.
+ */
 import { parseMailName } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { layout } from '../../src/base/records/layout.ts';
 import { SHARED_ROOT, type SimulatedWorld } from '../../src/testing/sim/index.ts';
@@ -8,8 +11,8 @@ const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as cons
 type Kind = keyof typeof FOLDERS;
 
 /**
- * What stands in the mailbox for a call: its reply, or the refusal of its slot unless that answers
- * another call of the slot.
+ * Returns the answer to the call `name`: its reply, or else the refusal stored for its slot, unless
+ * that refusal is for a different call.
  */
 export const reportedIn = (
   mailbox: {
@@ -62,7 +65,7 @@ export class MailboxFiles {
     this.sim.files.removeNow(`${this.folder(from, kind)}/${name}.json`);
   }
 
-  /** Files in the mailboxes of everybody. */
+  /** Counts the files of this kind in all callers' mailboxes. */
   count(kind: Kind): number {
     const start = `${SHARED_ROOT}/${layout.callsTo(this.epoch, REPLIER)}/`;
     return this.sim.files

@@ -1,4 +1,7 @@
-/** Shows that the conformance rows about restarts, files and bounds find faulty journal and mail ports. */
+/**
+ * Checks that the conformance tests for restarts, files and resource bounds (slot-conformance.md)
+ * detect deliberate bugs in the callee's journal and message transport.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { JournalPort } from '../../src/base/ports/journal.ts';
@@ -33,7 +36,7 @@ const openedWith = (
   },
 });
 
-/** What was damaged is dropped as if it had never been. */
+/** Silently drops damaged lines. */
 const withoutDamage = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => line.startsWith('{') && line.endsWith('"}') && line.includes('-v1"'));
 

@@ -1,6 +1,7 @@
 /**
- * Shows that the conformance rows find deliberate bugs. Each mutant wraps the functions of the
- * replier, and each group of rows has at least one. Rows about storage are in mutants-store.test.ts.
+ * Checks that the conformance tests (the rows described in slot-conformance.md) detect deliberate
+ * bugs. Each mutant wraps the functions of the replier (callee), and each group of rows has at
+ * least one mutant. Storage mutants are in mutants-store.test.ts.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -42,14 +43,14 @@ import { replierRows } from './rows/index.ts';
 
 type Wrapped = Partial<Functions>;
 
-/** A readable call on its way into `admit`. */
+/** A successfully parsed call that is about to be passed to `admit`. */
 interface Arriving {
   readonly state: ReplierState;
   readonly rules: ReplierRules;
   readonly name: string;
   readonly call: Call;
   readonly nowMs: number;
-  /** The real `admit`, with some fields of the call or of the rules changed. */
+  /** Calls the real `admit`, optionally overriding fields of the call or the rules. */
   readonly admit: (call?: Partial<Call>, rules?: Partial<ReplierRules>) => AdmissionDecision;
 }
 
@@ -110,7 +111,7 @@ const changeClients = (
 
 const hasStep = (call: Call, name: string): boolean => call.steps.some(({ step }) => step === name);
 
-/** Changes the fields of a run before it is finished. */
+/** Creates a mutant that changes fields of a running request just before `finish` is called. */
 const finishingAs = (change: (entry: SessionEntry) => Partial<RequestRun>): Wrapped => ({
   finish: (state, run, nowMs) => {
     const entry = state.table.sessions.get(run.address?.session ?? '');
@@ -132,10 +133,10 @@ const keepingOnly = (isKept: (run: RequestRun) => boolean): Wrapped => ({
 const skippingZero = (record: SlotRecord): SlotRecord =>
   record.sequence === U32_MAX ? { ...record, sequence: 0 } : record;
 
-/** Of each session: the first header that arrived under each name. */
+/** For each session, the first header that arrived under each call name. */
 const firstHeaders = new WeakMap<SessionEntry, Map<string, string>>();
 
-/** `fails` names the rows that must fail; others may. */
+/** `fails` lists the rows that must fail with the mutant. Other rows may fail too. */
 const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[] }[] = [
   {
     bug: 'a later RPC version is accepted',
@@ -389,7 +390,8 @@ const runRow = async (name: string, wrapped: Wrapped): Promise<void> => {
 
 for (const { bug, wrapped, fails } of MUTANTS)
   test(`conformance cases ${fails.join(', ')} detect an injected bug: ${bug}`, async () => {
-    // A mutant that broke every call would say nothing about its rows.
+    // Ordinary calls must still work. A mutant that broke every call would prove nothing about the
+    // listed rows.
     await runRow('SEQ-NEXT', wrapped);
     for (const name of fails)
       await assert.rejects(runRow(name, wrapped), assert.AssertionError, `${name} passes`);

@@ -1,4 +1,7 @@
-/** The requester's outbox: its lines, what recovery makes of them, and a driver whose outbox fails. */
+/**
+ * Tests the outbox, the log in which a requester (caller) records its calls so that it can resume
+ * them after a restart. Covers the line format, recovery and write failures.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../src/base/errors/errors.ts';
@@ -14,7 +17,7 @@ import { MemoryWorld } from './requester-world-memory.ts';
 
 const WHO = { epoch: EPOCH, endpoint: 'rank-1', peer: 'rank-0' };
 
-/** Lines of a session with one call answered and two out. */
+/** Returns the outbox lines of a session with one answered call and two outstanding calls. */
 const written = async (): Promise<{ lines: string[]; world: MemoryWorld }> => {
   const world = new MemoryWorld({ outbox: true });
   const first = world.call(work('first'));
@@ -54,7 +57,8 @@ test('a call with no completion record in the outbox is recovered as outstanding
     recovered(cut).out.map(({ slot, sequence }) => [slot, sequence]),
     [[0, 1]],
   );
-  // The slot's next number says the same as the line that is missing.
+  // The slot's next sequence number implies that the previous call completed, so the
+  // `outbox-settled` line may be missing.
   assert.deepEqual(recovered(lines.toSpliced(settled, 1)), recovered(lines));
   await world.close();
 });
@@ -67,7 +71,7 @@ test('outbox recovery ignores a truncated last line and discards the outbox afte
     recovered(cut, true).out.map(({ slot }) => slot),
     [0],
   );
-  // Whole but without its newline it was not durable either.
+  // A complete line without its newline does not count as durable either.
   assert.deepEqual(
     recovered(lines, true).out.map(({ slot }) => slot),
     [0],
@@ -111,7 +115,7 @@ test('an out-of-order sequence number in the outbox is treated as corruption', a
     );
     assert.equal(outcome.kind, 'fresh', `${slot}.${sequence}`);
   }
-  // Lines of another session and doubled ones say nothing new.
+  // Duplicate lines and lines from another session are ignored.
   const more = [
     postedLine('9'.repeat(32), 0, 9, post.text),
     settledLine('9'.repeat(32), 0, 9, true),
@@ -160,7 +164,7 @@ test('compaction bounds the outbox size and preserves the state needed for a res
   const next = world.call(work('next'));
   await world.settle();
   assert.deepEqual(did(next.outcome), ['next']);
-  // After the lone header that asks whether the session still lives.
+  // The call is preceded by a header-only request, which checks that the session still exists.
   assert.deepEqual(placesOf(world).slice(-2), ['0.61', '0.62']);
   await world.close();
 });
@@ -203,7 +207,8 @@ test('a restarted requester does not use RPC slots that it had released', async 
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();
-  // The peer wishes for one slot; the requester agrees, and from then on the others are refused.
+  // The peer asks to shrink to one slot. Once the requester acknowledges this, the other slots are
+  // refused.
   world.replier.limits = { highest: 0, target: 0, resizeGeneration: 1 };
   for (const n of ['seen', 'agreed']) world.call(work(n));
   await world.settle();
@@ -227,7 +232,7 @@ test('finished calls are removed from the mailbox at the next start', async () =
   world.call(work('first'));
   await world.settle();
   const post = latest(world);
-  // Killed between the line that says that it has ended and the removal.
+  // Simulate a crash after the call's completion was logged, but before its file was removed.
   world.lying.set(post.name, post.text);
   await world.restart(true);
   await world.settle();

@@ -1,4 +1,7 @@
-/** Procedures of a program: schemas that are compiled when it runs, and what is refused at once. */
+/**
+ * Tests user-defined remote procedures: their schemas are compiled at run time, and invalid
+ * definitions are rejected immediately.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { defineProcedure } from '../../src/library/api/master.ts';

@@ -1,4 +1,7 @@
-/** Procedures that the rows call, the same at every level. */
+/**
+ * The remote procedures that the conformance tests (slot-conformance.md) call in every test
+ * environment. A mark is the unique ID of one step of a call.
+ */
 import type {
   Mark,
   Procedure,
@@ -6,18 +9,21 @@ import type {
 } from '../../src/coordinator/rpc/rules/procedure.ts';
 
 export interface ProcedureHooks {
-  /** Resolves or throws when the row releases the gate. */
+  /**
+   * Blocks the procedure until the test releases the named gate, then resolves or throws as the
+   * test chooses.
+   */
   gate(name: string): Promise<void>;
-  /** An effect outside happens now. */
+  /** Records an effect of class `outside`. */
   act(mark: Mark): void;
-  /** Effects of class `marked` that are there. */
+  /** The marks of the `marked` effects that have been applied. */
   readonly marks: { has(mark: Mark): boolean; add(mark: Mark): void };
 }
 
 interface JournalState {
   readonly value: number;
   readonly names: readonly string[];
-  /** Effects by mark. */
+  /** How many times each effect was applied, by mark. */
   readonly done: Record<Mark, number>;
 }
 
@@ -30,12 +36,12 @@ interface JournalEffect {
 
 const INITIAL: JournalState = { value: 0, names: [], done: {} };
 
-/** Counts in place: rows with thousands of effects would otherwise copy the count each time. */
+/** Updates `done` in place, to avoid copying it for each effect in tests that have thousands. */
 const reduce = (state: unknown, effect: object): JournalState => {
   const before = (state ?? INITIAL) as JournalState;
   const { mark, by = 0, make, remove } = effect as JournalEffect;
   const names = before.names.filter((name) => name !== remove);
-  // The initial state belongs to the procedure and stays as it is.
+  // The initial state is part of the procedure's definition, and must not be mutated.
   const done: Record<Mark, number> = Object.keys(before.done).length === 0 ? {} : before.done;
   done[mark] = (done[mark] ?? 0) + 1;
   return {
@@ -45,7 +51,10 @@ const reduce = (state: unknown, effect: object): JournalState => {
   };
 };
 
-/** Checked before: those that a procedure names are there. */
+/**
+ * The arguments of all test procedures. Validation guarantees only the fields that the called
+ * procedure declares.
+ */
 interface TestArguments {
   readonly by: number;
   readonly bytes: number;
@@ -98,19 +107,20 @@ export const testProcedures = (hooks: ProcedureHooks): readonly Procedure[] => [
     outcome: { ok: true, result: { value: value + by } },
     effect: { mark, by },
   })),
-  // One state per procedure: names are made and renamed by one.
+  // Procedures cannot share state, so this one both creates names (if `from` is empty) and renames
+  // them.
   journal('names.rename', { from: 'string', to: 'string' }, ({ names }, { from, to }, mark) =>
     from === '' || names.includes(from)
       ? { outcome: { ok: true, result: {} }, effect: { mark, remove: from, make: to } }
       : no(`no such name: ${from}`),
   ),
-  // Its result is as long as asked for, which nobody knows before.
+  // Returns a result of the requested size, which the callee cannot predict.
   journal('text.grow', { bytes: 'number' }, (_state, { bytes }, mark) => ({
     outcome: { ok: true, result: { text: 'x'.repeat(bytes) } },
     effect: { mark },
   })),
   {
-    // Its result is as long as asked for, and known to be.
+    // Returns a result of the requested size, and declares that size in advance.
     name: 'text.fill',
     effect: 'none',
     checkArguments: checked({ bytes: 'number' }),
@@ -132,7 +142,7 @@ export const testProcedures = (hooks: ProcedureHooks): readonly Procedure[] => [
     },
   },
   {
-    // The effect is outside and happens before the gate.
+    // Performs its external effect first, and then blocks at the gate.
     name: 'slow.act',
     effect: 'outside',
     checkArguments: checked({ gate: 'string' }),
@@ -163,7 +173,10 @@ export const testProcedures = (hooks: ProcedureHooks): readonly Procedure[] => [
   },
 ];
 
-/** How often work with this digest had an effect, according to the states of class `journal`. */
+/**
+ * Counts the effects that calls with this work digest have had on the state of the `journal`
+ * procedures.
+ */
 export const journalEffects = (
   states: ReadonlyMap<string, unknown>,
   workDigest: string,

@@ -1,4 +1,7 @@
-/** What a level with real files can do beyond the rest: for ProcessWorld. */
+/**
+ * Implements direct access to the callee's real files (`FileLevel`) for `ProcessWorld`, the fixture
+ * that runs remote-call tests against a child process.
+ */
 import { spawnSync } from 'node:child_process';
 import {
   existsSync,

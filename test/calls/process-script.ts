@@ -1,21 +1,28 @@
-/** Listings and files of a replier in a process of its own that do what a row wants: for ProcessWorld. */
+/**
+ * Implements fault injection (`ScriptLevel`) for `ProcessWorld`, the fixture that runs remote-call
+ * tests against a child process. Tests can falsify the child's directory listings, and make its
+ * file operations fail through an LD_PRELOAD shim.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import type { ScriptLevel } from './world.ts';
 
 const JOURNAL = '/call-journals/rank-0';
 
-/** Which call of the system it is, and on what (src/testing/faults/shim.c). */
+/**
+ * Maps each operation to the system call and path pattern of a shim rule
+ * (src/testing/faults/shim.c).
+ */
 const CALLS: Readonly<Record<string, readonly [call: string, path: string]>> = {
   'journal append': ['write', `${JOURNAL}/`],
   'journal sync': ['fsync', `${JOURNAL}/`],
-  // Of the record of a life.
+  // The write of the record that starts a new journal generation (`life`).
   'journal write': ['write', `${JOURNAL}/~call-life`],
   'journal rename': ['rename', `${JOURNAL}/`],
   'journal sync-name': ['fsync', `${JOURNAL}$`],
   'journal remove': ['unlink', '.ndjson$'],
   'journal link': ['link', '/lives/'],
-  // They are there, and made durable all the same.
+  // The directories already exist, but they are still synced.
   'journal make-directory': ['fsync', '/lives$'],
   'mail write': ['write', '/shared/tmp/'],
   'mail link': ['link', '/replies/'],
@@ -26,7 +33,7 @@ export interface ScriptedProcess {
   ask(what: string, ...args: readonly unknown[]): void;
   round(): Promise<void>;
   rule(rules: readonly string[]): void;
-  /** What the shim has noted. */
+  /** The file in which the shim logs the faults that it has injected. */
   readonly struckFile: string;
 }
 
@@ -44,7 +51,7 @@ export const realScriptLevel = (place: ScriptedProcess): ScriptLevel => {
       const isEach = times === Infinity;
       for (let count = 0; count < (isEach ? 1 : times); count += 1) {
         serial += 1;
-        // The shim counts for each rule by its text.
+        // The shim keys its counters by rule text, so `serial` makes each rule distinct.
         const when = isEach ? '*' : '1';
         rules.push(`${call} ${how} ${errno} ${when} ${path} replier-child ${serial}`);
       }

@@ -1,10 +1,10 @@
 /**
- * The replier of the product in a process of its own over a real directory. What asks is this process:
- * it puts real files there and reads what it is told from real files; a crash is kill -9, a restart a
- * new process on what the old one has left.
+ * A test fixture that runs the real replier (the callee of remote calls) in a child process on a
+ * real directory. The test process acts as the caller, writing call files and reading reply files.
+ * A crash is a SIGKILL, and a restart starts a new process on the same files.
  *
- * Honest about two things: rounds begin when the row says so, and the child's monotonic clock is the
- * row's, so that leases of minutes pass at once. Nothing else is simulated.
+ * Only two things are simulated: the test decides when the replier polls, and it controls the
+ * child's monotonic clock, so that leases lasting minutes can expire instantly.
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -48,7 +48,7 @@ import {
 import { linesIn, namesIn } from '../support/fs.ts';
 
 const GROW_MS = 2_000;
-/** Who is to kill himself has done so by then. */
+/** How long to wait for a child that was instructed to kill itself. */
 const DEATH_MS = 60_000;
 const FOLDERS = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
 
@@ -67,11 +67,11 @@ export class ProcessWorld implements RowWorld {
   private lives = 0;
   private wallMs = 0;
   private rules: readonly string[] = [];
-  /** It is to kill itself at its next commit. */
+  /** True if the child was instructed to kill itself at its next commit. */
   private isDoomed = false;
-  /** Of the last rest; null since something was done. */
+  /** A cached snapshot of the idle child's state. Every action resets it to null. */
   private looked: Look | null = null;
-  /** Texts among the replies that the replier did not put there. */
+  /** The contents of reply files that were written by the test instead of the replier. */
   private readonly foreign = new Set<string>();
 
   private constructor(options: WorldOptions, shim: Shim | null) {
@@ -100,14 +100,17 @@ export class ProcessWorld implements RowWorld {
     });
   }
 
-  /** @param shim under which the replier runs, if its files are to fail. */
+  /**
+   * @param shim The fault-injection library to preload, if the replier's file operations should
+   *   fail.
+   */
   static async make(options: WorldOptions = {}, shim: Shim | null = null): Promise<ProcessWorld> {
     const world = new ProcessWorld(options, shim);
     await world.begin();
     return world;
   }
 
-  /** It was killed, or has killed itself. */
+  /** True if the child was killed or has killed itself. */
   get isDown(): boolean {
     return this.link?.isDead ?? true;
   }
@@ -189,7 +192,7 @@ export class ProcessWorld implements RowWorld {
     await this.act('advance', ms);
   }
 
-  /** Files that are already there are as old or as new as that, too. */
+  /** Shifts the child's wall clock, and sets the timestamps of existing files to the new time. */
   async jumpWallClock(ms: number): Promise<void> {
     this.wallMs += ms;
     const time = new Date(Date.now() + this.wallMs);
@@ -249,7 +252,7 @@ export class ProcessWorld implements RowWorld {
     rmSync(this.home, { recursive: true, force: true });
   }
 
-  /** Rules of the shim from now on. */
+  /** Replaces the shim's fault-injection rules. */
   rule(rules: readonly string[]): void {
     assert(this.shim !== null, 'the replier runs under the shim');
     this.rules = rules;
@@ -258,7 +261,10 @@ export class ProcessWorld implements RowWorld {
 
   // --- inside -----------------------------------------------------------------------------------
 
-  /** A new process on what the old one has left. False when it was killed at that act of its start. */
+  /**
+   * Starts a new child on the existing files. Returns false if it killed itself during startup, at
+   * crash point number `dieAtAct`.
+   */
   private async begin(dieAtAct: number | null = null): Promise<boolean> {
     this.lives += 1;
     this.looked = null;
@@ -286,7 +292,9 @@ export class ProcessWorld implements RowWorld {
     return join(this.home, 'rules');
   }
 
-  /** Something happens in the child. It may die of it, which the row will find out. */
+  /**
+   * Runs an action in the child. If the child dies as a result, detecting this is left to the test.
+   */
   private async act(what: string, ...args: readonly unknown[]): Promise<void> {
     this.looked = null;
     await this.link?.ask(what, ...args);
@@ -317,7 +325,7 @@ export class ProcessWorld implements RowWorld {
     return existsSync(path) ? readFileSync(path, 'utf8') : null;
   }
 
-  /** A call that lies there goes, and the replier sees that. */
+  /** Removes any existing call of this name, and lets the replier notice the removal. */
   private async makeRoom(from: string, name: string): Promise<void> {
     const path = this.path(from, 'call', `${name}.json`);
     if (!existsSync(path)) return;

@@ -1,4 +1,7 @@
-/** The rows of the conformance table on processes of their own, over a real directory. */
+/**
+ * Runs the slot-table conformance tests (the rows described in slot-conformance.md) against child
+ * processes, on a real directory.
+ */
 import { describe, it } from 'node:test';
 import { shimForSuite, shimMissing } from '../fault/shim.ts';
 import { ProcessWorld } from './process-world.ts';
@@ -7,15 +10,16 @@ import { rows as requesterRows } from './rows/requester.ts';
 import { replierRows } from './rows/index.ts';
 import { skipUnlessLong } from '../support/long.ts';
 
-/** Most of the time of a row is waiting for a sync of the disk or for a process to begin. */
+/** Rows run concurrently, because they mostly wait for disk syncs and process startup. */
 const AT_ONCE = 3;
 
-/** Rows in which files of the replier fail. */
+/** Rows that make the callee's file operations fail. */
 const OVER_BROKEN_FILES: ReadonlySet<string> = new Set(['FIL-NOSPACE']);
 
 /**
- * The short form has the rows in which real files, a real kill or the wall clock matter, and one
- * ordinary row of each other group. All rows run over the simulated directory (folder.test.ts).
+ * The rows that run without FLOCKSTEP_TEST_LONG=1: those that depend on real files, a real kill or
+ * the wall clock, and one ordinary row from each other group. folder.test.ts runs all rows over a
+ * simulated directory.
  */
 const SHORT: ReadonlySet<string> = new Set([
   'ENV-AUTH',

@@ -1,6 +1,8 @@
 /**
- * The functions alone: a queue of mail, a list of commits as the journal, and a clock that is a number.
- * A restart folds the commits. The functions are given, so that broken ones can be tried.
+ * A test fixture that drives the pure functions of the replier (the callee of remote calls) without
+ * I/O. Incoming calls are a queue, the journal is a list of commits, and the clock is a number. A
+ * restart replays the commits. The functions are injected, so that mutation tests can substitute
+ * broken ones.
  */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
@@ -76,7 +78,7 @@ export class PureWorld implements RowWorld {
   #randoms = 0;
   #crashAt: 'before' | 'after' | null = null;
   #isDown = false;
-  /** What no row had asked for: told by the next settle. */
+  /** An unexpected error, which the next `settle` throws. */
   #broken: unknown = null;
 
   constructor(functions: Functions, options: WorldOptions = {}) {
@@ -121,7 +123,7 @@ export class PureWorld implements RowWorld {
     this.#noise = 0;
     const { state, changes } = restarted(table, this.#rules, this.#nowMs);
     if (changes.length > 0) this.#commits.push(changes);
-    // Recovery asks for the mark and applies what is missing.
+    // Imitate recovery, which applies each pending `marked` effect that is still missing.
     for (const { mark } of table.pending.values()) this.#marks.add(mark);
     for (const mark of table.pending.keys())
       this.#commits.push(this.#functions.recordApplied(state, mark));
@@ -143,7 +145,7 @@ export class PureWorld implements RowWorld {
     if (changes.length === 0) return;
     const crashAt = this.#crashAt;
     this.#crashAt = null;
-    // Cloned: what is on a disk does not change with what is in memory.
+    // Clone the changes, because data on a real disk is not affected by later mutations in memory.
     if (crashAt !== 'before') this.#commits.push(structuredClone(changes));
     if (crashAt !== null) throw new Crash(crashAt);
   }
@@ -161,7 +163,10 @@ export class PureWorld implements RowWorld {
     if (answer.as === 'reply') this.#unpublish('refusal', answer.to, answer.name);
   }
 
-  /** A refusal of a slot replaces the one before it. */
+  /**
+   * Returns the key under which an answer is stored. All refusals for a slot share a key, so each
+   * replaces the previous one.
+   */
   #place(as: SeenAnswer['as'], from: string, name: string): string {
     const parsed = parseMailName(name);
     if (as === 'reply' || parsed?.kind !== 'slot') return `${as} ${from} ${name}`;
@@ -276,7 +281,7 @@ export class PureWorld implements RowWorld {
         const ended = this.#functions.expire(this.#state, this.#nowMs);
         this.#commit(ended.changes);
         for (const { session } of ended.gone) this.#cleanUp(session);
-        // All of a round are judged before the first of them is waited for.
+        // Evaluate all calls found by this poll before waiting for any of them.
         for (const mail of lying) this.#handle(mail);
       } catch (error) {
         this.#fail(error);
@@ -292,7 +297,7 @@ export class PureWorld implements RowWorld {
   #handle(mail: Mail): void {
     const failed = (error: unknown): void => {
       this.#fail(error);
-      // The file is still there.
+      // Requeue the call, because a real call file would still exist.
       this.#lying.push(mail);
     };
     try {
@@ -324,7 +329,7 @@ export class PureWorld implements RowWorld {
   }
 
   async postAmongReplies(): Promise<void> {
-    // A replier is never given what lies among replies.
+    // Nothing to do: files in the replies directory are never passed to a replier.
   }
 
   async answerTo(from: string, name: string): Promise<SeenAnswer | null> {
@@ -389,7 +394,7 @@ export class PureWorld implements RowWorld {
   }
 
   async jumpWallClock(): Promise<void> {
-    // The functions are told the monotonic time alone.
+    // Nothing to do: the functions receive only monotonic time.
   }
 
   async release(gate: string, how: 'return' | 'throw'): Promise<void> {

@@ -1,4 +1,7 @@
-/** The rows of the conformance table on functions alone. */
+/**
+ * Runs the slot-table conformance tests (the rows described in slot-conformance.md) against the
+ * callee's pure functions, without I/O.
+ */
 import { test } from 'node:test';
 import { PureWorld } from './pure-world.ts';
 import * as replier from './replier-functions.ts';

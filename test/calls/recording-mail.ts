@@ -1,8 +1,11 @@
-/** Mail by listings of a requester under test: it tells what it did, and looks when it is woken. */
+/**
+ * A file-based transport for testing the caller of remote calls. It records each message that is
+ * posted or withdrawn, and checks for new messages when the test wakes it.
+ */
 import type { MailKind } from '../../src/base/ports/mail.ts';
 import { ListingMail, type ListingMailContext } from '../support/listing-mail.ts';
 
-/** What was put into the mailbox and taken out again. */
+/** A message that was posted to the mailbox or withdrawn from it. */
 export type MailAct =
   | { readonly kind: 'post'; readonly name: string; readonly text: string; readonly atMs: number }
   | { readonly kind: 'withdraw'; readonly name: string };
@@ -17,14 +20,17 @@ export class RecordingMail extends ListingMail {
     this.clock = context.clock;
   }
 
-  /** What was done since the last time, in the order in which it began; to be asked at rest. */
+  /**
+   * Returns and clears the recorded operations, in the order in which they started. Call this only
+   * while the process is idle.
+   */
   takeActs(): readonly MailAct[] {
     const { acts } = this;
     this.acts = [];
     return acts;
   }
 
-  /** Mail may have come. */
+  /** Ends all pending waits, because new messages may have arrived. */
   wake(): void {
     for (const go of this.waiting.splice(0)) go();
   }
@@ -47,7 +53,10 @@ export class RecordingMail extends ListingMail {
     return super.withdraw(to, kind, name);
   }
 
-  /** Its test says when mail may have come, instead of a look every few milliseconds. */
+  /**
+   * Waits for the deadline or for the test to call `wake`, instead of polling every few
+   * milliseconds.
+   */
   override wait(untilMs: number): Promise<void> {
     const asked = new Promise<void>((resolve) => this.waiting.push(resolve));
     return Promise.race([asked, this.clock.sleep(untilMs - this.clock.now())]);

@@ -1,7 +1,7 @@
 /**
- * The product's replier in a process of its own on a real directory, with its journal on real files and
- * mail by listings. Its parent (process-world.ts) asks for rounds and looks, and moves its clock.
- * PLAN (JSON in argv) says where.
+ * A child process that runs the real replier (the callee of remote calls), with its mailboxes and
+ * journal in a real directory. The parent (process-world.ts) triggers its polls, inspects its state
+ * and advances its clock. The only argument is a `ReplierPlan` in JSON.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -33,15 +33,20 @@ export interface ReplierPlan {
   readonly startMs: number;
   readonly growMs: number;
   readonly options: Required<Omit<WorldOptions, 'key'>> & { readonly keyHex: string | null };
-  /** Effects outside: one line each. */
+  /** The file that logs `outside` effects, one per line. */
   readonly acts: string;
-  /** Effects with a mark: one file each. */
+  /** The directory that records `marked` effects, one per file. */
   readonly marks: string;
-  /** kill -9 of itself at this named act of its start. */
+  /**
+   * The index of the crash point during startup at which the process sends itself SIGKILL, or null.
+   */
   readonly dieAtAct: number | null;
 }
 
-/** What a look tells; sessions and clients only while they are few. */
+/**
+ * A snapshot of the replier's state. `sessions` and `clients` are null if there are too many to
+ * list.
+ */
 export interface Look {
   readonly sessions: Readonly<Record<string, readonly SlotLook[]>> | null;
   readonly clients: Readonly<Record<string, ClientLook>> | null;
@@ -52,12 +57,15 @@ export interface Look {
     readonly noise: number;
     readonly conflicts: number;
   };
-  /** Effects of class `journal`, all together. */
+  /** The total number of `journal` effects. */
   readonly effects: number;
 }
 
 const FEW = 32;
-/** `settle` lets a procedure that broke be tried again, which takes less than this. */
+/**
+ * An upper bound on the delay before a procedure that threw is retried. `settle` waits for such
+ * retries.
+ */
 const RETRY_MS = 200;
 const SETTLE_MS = 500;
 
@@ -66,7 +74,7 @@ const { keyHex, persistent, ...settings } = plan.options;
 const clock = new ChildClock(plan.startMs);
 const gates = new Map<string, ((how: 'return' | 'throw') => void)[]>();
 const opened = new Map<string, ('return' | 'throw')[]>();
-/** Calls that are shown more than once in the next round alone. */
+/** Calls that appear more than once in directory listings, until the next `settle` ends. */
 const copied = new Set<string>();
 let hasThrown = false;
 let acts = 0;
@@ -122,7 +130,7 @@ const replier = new Replier({
 const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex');
 
-/** While the journal is being read anew, what was before. */
+/** The last known state, for use while the replier is rereading its journal. */
 let known: ReplierGeneration | null = null;
 const stateNow = (): ReplierState => {
   known = replier.current ?? known;
@@ -159,7 +167,7 @@ const look = (): Look => {
   };
 };
 
-/** One round, and everything that follows from it without time. Gives when the next one is due. */
+/** Polls once, and waits until the process is idle. Returns the time when the next poll is due. */
 const round = async (): Promise<number> => {
   const dueMs = replier.poll();
   await rest();

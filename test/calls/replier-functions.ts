@@ -1,4 +1,7 @@
-/** The pure functions of the replier in one namespace, so that a mutant can replace one of them. */
+/**
+ * Collects the pure functions of the replier (the callee of remote calls) in one namespace, so that
+ * a mutation test can replace one of them.
+ */
 export * from '../../src/coordinator/rpc/rules/replier/admission.ts';
 export * from '../../src/coordinator/rpc/rules/replier/execution.ts';
 export * from '../../src/coordinator/rpc/rules/replier/leases.ts';

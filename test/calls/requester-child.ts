@@ -1,7 +1,8 @@
 /**
- * The product's requester in a process of its own on a real directory, with mail by listings and, if
- * wished for, an outbox on real files. Its parent (requester-world-processes.ts) plays the replier and
- * moves its clock. PLAN (JSON in argv) says where.
+ * A child process that runs the real requester (the caller of remote calls) on a real directory,
+ * optionally with an outbox (its durable log of sent calls). The parent
+ * (requester-world-processes.ts) acts as the callee and advances the child's clock. The only
+ * argument is a `RequesterPlan` in JSON.
  */
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
@@ -24,13 +25,13 @@ export interface RequesterPlan {
   readonly epoch: string;
   readonly startMs: number;
   readonly timing: RequesterTiming;
-  /** Host path of the journal of the outbox, or null. */
+  /** The path of the outbox's directory, or null to run without an outbox. */
   readonly outbox: string | null;
 }
 
 export interface Rested {
   readonly nowMs: number;
-  /** Null when nothing is due. */
+  /** The time of the next timer, or null if there is none. */
   readonly nextMs: number | null;
   readonly acts: readonly MailAct[];
   readonly outcomes: readonly { readonly id: number; readonly outcome: CallOutcome }[];
@@ -98,7 +99,7 @@ serve({
   },
   cancel: (id: number) => controllers.get(id)?.abort(),
   peerGone: (text: string) => requester.peerGone(text),
-  /** Mail may have come: it looks, and comes to rest. */
+  /** Makes the requester check for answers, and waits until it is idle. */
   settle: async () => {
     mail.wake();
     await rest();

@@ -1,6 +1,7 @@
 /**
- * As the tests of NFS clients do: every n-th arrival is refused with each status in turn. However that
- * falls, calls go on, none runs twice, and what is told of each is true.
+ * Tests the caller of remote calls by error injection, as NFS client tests do: the callee refuses
+ * every n-th request, with each status in turn. Whichever requests are hit, calls must make
+ * progress, none may run twice, and every reported outcome must be accurate.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -43,7 +44,7 @@ for (const level of LEVELS)
     test(`no call runs twice or misreports its outcome when every nth request gets ${name} (${level})`, async () => {
       for (const nth of [2, 3, 5, 7]) {
         const world = openWorld(level, { slots: 3 });
-        // Only what has not been let in before may honestly be refused.
+        // A correct callee can refuse only calls that it has not already accepted.
         world.replier.script = (call, arrival) =>
           arrival % nth === 0 && !world.replier.isKnown(call) ? injection : null;
         const calls: Handle[] = [];

@@ -1,8 +1,12 @@
 /**
- * The requester under random interleavings of calls, cancellations, lost, doubled and late mail in both
- * directions, refusals, losses of the table and dead sessions. Whatever happens: one call on a slot,
- * every call settled once, no answer of another call, at most one effect, and `refused` means none,
- * also when every call message that was ever written turns up again at the end.
+ * Tests the requester (the caller of remote calls) under random interleavings of calls,
+ * cancellations, refusals, lost slot tables, dead sessions, and lost, duplicated or delayed
+ * messages in both directions.
+ *
+ * These invariants must hold, even when every call ever sent is delivered again at the end:
+ * - A slot carries one call at a time.
+ * - Every call settles exactly once, and never with another call's answer.
+ * - A call takes effect at most once, and not at all if its outcome is `refused`.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -79,11 +83,11 @@ interface Made {
   readonly numbers: readonly number[];
   readonly isGuarded: boolean;
   readonly handle: Handle;
-  /** Its caller died with its process. */
+  /** True if the process that made the call has died. */
   isOrphan: boolean;
 }
 
-/** Refusals that an honest peer may give to a call that it has not let in yet. */
+/** Refusals that a correct peer may return for a call that it has not yet accepted. */
 const HONEST: readonly Injection[] = [
   { kind: 'header', status: STATUS.DELAY },
   { kind: 'header', status: STATUS.SEQ_MISORDERED },
@@ -97,7 +101,10 @@ class Run {
   private numbers = 0;
   private generation = 0;
   private readonly published: string[] = [];
-  /** Mail of a life that ended without an outbox: the peer clears it away with its session. */
+  /**
+   * Calls left by a requester that restarted without its outbox (its log of sent calls). The peer
+   * removes them along with their session.
+   */
   private readonly leftovers = new Set<string>();
   private readonly world: RequesterWorld;
   constructor(world: RequesterWorld) {
@@ -125,7 +132,7 @@ class Run {
     this.world.letIn(arrival.name);
     replier.script = () => null;
     this.published.push(...answers.values());
-    // A reply that is removed before anybody reads it.
+    // Remove the reply before the requester can read it.
     if (each.how === 11) answers.delete(`reply ${arrival.name}`);
   }
 
@@ -221,7 +228,7 @@ class Run {
       assert.ok(index < done ? count >= 1 : count === 0, `step ${numbers[index]} ran ${count}`);
   }
 
-  /** Faults stop; everybody comes to an end; then all old mail comes back at once. */
+  /** Stops injecting faults, lets every call settle, and then redelivers all old calls at once. */
   async finish(): Promise<void> {
     const { world } = this;
     world.isAnswering = true;
@@ -258,7 +265,7 @@ const property = (level: 'pure' | 'memory', withRestarts: boolean) =>
     (actions) => runActions(level, actions, { outbox: withRestarts }),
   );
 
-// 60 000 runs of the first one have passed; a few are repeated here, with a seed of their own each time.
+// The first property has passed 60 000 runs. The suite uses far fewer.
 test('RPC client invariants hold under random interleavings (pure)', () =>
   fc.assert(property('pure', false), { numRuns: isLong ? 2_000 : 800 }));
 test('RPC client invariants hold under random interleavings with restarts (pure)', () =>

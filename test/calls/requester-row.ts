@@ -1,4 +1,7 @@
-/** What rows about the requester are made of. */
+/**
+ * Types and helpers for the conformance tests of the requester, the caller of remote calls. Each
+ * test is a row of the table described in slot-conformance.md.
+ */
 import assert from 'node:assert/strict';
 import { parseSealedReply, sealReply } from '../../src/coordinator/rpc/rules/envelope.ts';
 import type { CallOutcome } from '../../src/coordinator/rpc/rules/requester/state.ts';
@@ -13,7 +16,10 @@ import {
 } from './requester-world.ts';
 
 export interface RequesterRow {
-  /** As in test/vectors/slot-conformance.json; `requester` halves of rows about both sides too. */
+  /**
+   * The row's name in test/vectors/slot-conformance.json. If a row covers both caller and callee,
+   * both halves use its name.
+   */
   readonly name: string;
   readonly wish?: WorldWish;
   run(world: RequesterWorld): Promise<void>;
@@ -44,7 +50,7 @@ export const placesOf = (world: RequesterWorld): string[] =>
     return `${slot}.${sequence}`;
   });
 
-/** Makes the session, so that a row can speak of slots. */
+/** Makes a first call to create the session, so that the test can refer to its slots. */
 export const begin = async (world: RequesterWorld): Promise<void> => {
   const first = world.call(work('first'));
   await world.settle();
@@ -57,7 +63,7 @@ export const latest = (world: RequesterWorld): PostedCall => {
   return post;
 };
 
-/** The reply to a post, with differences. */
+/** Forges a successful reply to a posted call, with the fields in `change` overridden. */
 export const forge = (world: RequesterWorld, post: PostedCall, change: Partial<Reply>): string =>
   world.replier.reply(post.call, {
     header: world.replier.headerOf(post.call, STATUS.OK),
@@ -75,7 +81,7 @@ export const reseal = (text: string, change: (reply: Reply) => Partial<Reply>): 
   return sealReply({ ...body, ...change(opened.value) });
 };
 
-/** Slots whose calls lie in the mailbox, ascending. */
+/** Returns the slots that have a call in the mailbox, in ascending order. */
 export const slotsOut = (world: RequesterWorld): string[] =>
   [...world.lying.keys()]
     .map((name) => name.split('.')[1] ?? '')

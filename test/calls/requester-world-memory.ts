@@ -1,4 +1,7 @@
-/** The world of requester-world.ts around the driver, over ports in memory. */
+/**
+ * Implements the test fixture of requester-world.ts with the real `Requester` class and an
+ * in-memory mailbox, journal and clock.
+ */
 import assert from 'node:assert/strict';
 import { setImmediate } from 'node:timers/promises';
 import type { Clock } from '../../src/base/ports/clock.ts';
@@ -22,13 +25,13 @@ import {
   type WorldWish,
 } from './requester-world.ts';
 
-/** Lines in memory; what was not appended dies with the process. */
+/** An in-memory journal. Only lines whose append has completed survive a simulated restart. */
 export class MemoryJournal implements JournalPort {
   readonly path = 'memory';
   lines: string[] = [];
   bytes = 0;
   life = 0;
-  /** The next append fails with it. */
+  /** If set, the next append throws this error. */
   failure: Error | null = null;
   replacements = 0;
   open(): Promise<{ life: number; contents: JournalContents }> {
@@ -81,7 +84,7 @@ class ManualClock implements Clock {
       });
     });
   }
-  /** Rings what is due. */
+  /** Fires the timers that are due, and returns whether there were any. */
   ring(): boolean {
     const due = this.timers.filter(({ at }) => at <= this.world.now);
     this.timers = this.timers.filter(({ at }) => at > this.world.now);
@@ -132,7 +135,7 @@ export class MemoryWorld extends WorldBase implements RequesterWorld {
     });
   }
 
-  /** A mailbox; that of a dead process does nothing any more. */
+  /** Creates the mailbox for one simulated process. It stops working once `dead.value` is set. */
   private mail(dead: { value: boolean }): MailPort {
     const { answers } = this;
     return {

@@ -1,7 +1,8 @@
 /**
- * The world of requester-world.ts around the product's requester in a process of its own: calls, answers
- * and outbox are real files, the replier is a script in this process, and the child's clock is the row's.
- * A restart is kill -9 and a new process.
+ * Implements the test fixture of requester-world.ts with the real requester (caller) in a child
+ * process. Calls, answers and the outbox (the log of sent calls) are real files. The test process
+ * runs a scripted callee and controls the child's clock. A restart sends SIGKILL and starts a new
+ * child.
  */
 import assert from 'node:assert/strict';
 import {
@@ -39,7 +40,10 @@ import type { MailAct } from './recording-mail.ts';
 
 const TURNS_MAX = 10_000;
 
-/** Answers by `<kind> <name>`; what is set here stands in the mailbox at once. */
+/**
+ * A map of answers, keyed by `<kind> <name>`, that writes each change straight to the mailbox
+ * directory.
+ */
 class AnswerFiles extends Map<string, string> {
   private readonly mailbox: string;
 
@@ -151,7 +155,7 @@ export class ProcessRequesterWorld extends WorldBase implements RequesterWorld {
       assert.notEqual(outcome, null, 'every call is settled');
   }
 
-  /** Whatever happened: no process and no file is left. */
+  /** Kills the child and removes all files, whether or not the test passed. */
   async end(): Promise<void> {
     await this.link?.kill();
     rmSync(this.home, { recursive: true, force: true });
@@ -169,7 +173,7 @@ export class ProcessRequesterWorld extends WorldBase implements RequesterWorld {
     await this.ask('settle');
   }
 
-  /** True when something has happened. */
+  /** Runs an action in the child. Returns true if the child reported any activity. */
   private async ask(what: 'settle' | 'advance' | 'close', ...args: number[]): Promise<boolean> {
     const rested = await this.link?.ask<Rested>(what, ...args);
     assert(rested !== null && rested !== undefined, 'the requester lives');
@@ -196,7 +200,7 @@ export class ProcessRequesterWorld extends WorldBase implements RequesterWorld {
     this.now = now;
   }
 
-  /** What it says that it did is what lies there. */
+  /** Asserts that the call files on disk match the operations that the child reported. */
   private checkFiles(): void {
     const found = existsSync(this.calls) ? readdirSync(this.calls) : [];
     const texts = found.map((file) => [

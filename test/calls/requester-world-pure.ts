@@ -1,4 +1,7 @@
-/** The world of requester-world.ts around the state machine alone. */
+/**
+ * Implements the test fixture of requester-world.ts with only the caller's pure state machine,
+ * without I/O.
+ */
 import assert from 'node:assert/strict';
 import type { CallStep } from '../../src/coordinator/rpc/rules/envelope.ts';
 import { recoverOutbox } from '../../src/coordinator/rpc/rules/requester/outbox.ts';

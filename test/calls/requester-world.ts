@@ -1,7 +1,9 @@
 /**
- * The world in which rows about the requester run: the requester, a mailbox, a scripted replier, and time
- * that only the row moves. It exists at three levels: the state machine alone (pure), the driver over
- * ports in memory (memory), and a process of its own on real files (processes).
+ * The fixture for conformance tests of the requester, the caller of remote calls. It contains the
+ * requester, a mailbox, a scripted replier (callee), and a clock that only the test advances.
+ *
+ * There are three implementations, called levels: the state machine alone (`pure`), the `Requester`
+ * class with in-memory I/O (`memory`), and a child process on real files (`processes`).
  */
 import assert from 'node:assert/strict';
 import {
@@ -30,7 +32,7 @@ export const TIMING: RequesterTiming = {
 };
 
 export interface Handle {
-  /** Null while nobody knows. */
+  /** Null until the call settles. */
   readonly outcome: CallOutcome | null;
   cancel(): void;
 }
@@ -51,25 +53,27 @@ export interface RequesterWorld {
   readonly level: 'pure' | 'memory' | 'processes';
   readonly replier: ScriptedReplier;
   readonly now: number;
-  /** Everything ever put into the mailbox, repetitions too. */
+  /** Every call ever posted to the mailbox, including retries. */
   readonly history: readonly PostedCall[];
-  /** What lies there now. */
+  /** The calls currently in the mailbox, by name. */
   readonly lying: ReadonlyMap<string, string>;
-  /** Answers that lie there now, by `<kind> <name>`. */
+  /** The answers currently in the mailbox, keyed by `<kind> <name>`. */
   readonly answers: Map<string, string>;
   readonly counters: RequesterCounters;
-  /** False: arrivals wait in `arrived` until the row lets them in. */
+  /** If false, calls wait in `arrived` until the test passes them to `letIn`. */
   isAnswering: boolean;
   readonly arrived: { readonly name: string; readonly text: string }[];
   call(steps: readonly CallStep[], wish?: CallWish): Handle;
-  /** The replier looks at one arrival and its answer, if any, is put there. */
+  /** Delivers one waiting call to the replier, and puts any answer in the mailbox. */
   letIn(name: string): void;
   peerGone(text: string): void;
   settle(): Promise<void>;
   advance(ms: number): Promise<void>;
-  /** The requester's process dies; the next life has the outbox or has lost it. */
+  /**
+   * Kills and restarts the requester, with or without its outbox (its durable log of sent calls).
+   */
   restart(withOutbox: boolean): Promise<void>;
-  /** Outcomes of calls of earlier lives. */
+  /** The outcomes of calls that were resumed after a restart. */
   readonly resumed: CallOutcome[];
   close(): Promise<void>;
 }
@@ -79,7 +83,7 @@ export interface WorldWish {
   readonly outbox?: boolean;
   readonly timing?: Partial<RequesterTiming>;
   readonly isAuthentic?: RequesterConfig['isAuthentic'];
-  /** A mutated machine. Pure level only. */
+  /** Replaces the state machine, for mutation tests. Only the `pure` level supports this. */
   readonly step?: typeof stepRequester;
 }
 
@@ -109,7 +113,10 @@ export abstract class WorldBase {
   readonly arrived: { name: string; text: string }[] = [];
   readonly resumed: CallOutcome[] = [];
   readonly wish: WorldWish;
-  /** Numbers whose call was refused for good by its size: others may have them. */
+  /**
+   * The names of calls that were permanently refused for their size. Other calls may reuse their
+   * sequence numbers.
+   */
   private readonly reusable = new Set<string>();
   isAnswering = true;
   now = 1_000;
@@ -131,7 +138,10 @@ export abstract class WorldBase {
     return 'posted';
   }
 
-  /** One number, one work (a lone header may ask for it): whatever the row is about. */
+  /**
+   * Asserts, in every test, that a sequence number is never used for two different calls.
+   * Header-only requests, which probe a number, are exempt.
+   */
   private checkNumber(name: string, call: Call): void {
     if (workOf(call).length === 0) return;
     for (const other of this.history)

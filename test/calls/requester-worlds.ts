@@ -1,4 +1,6 @@
-/** Both worlds of requester-world.ts. */
+/**
+ * Creates either of the two in-process implementations of the test fixture in requester-world.ts.
+ */
 import type { RequesterWorld, WorldWish } from './requester-world.ts';
 import { MemoryWorld } from './requester-world-memory.ts';
 import { PureWorld } from './requester-world-pure.ts';

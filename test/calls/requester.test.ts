@@ -1,4 +1,7 @@
-/** Rows about the requester, at the levels pure (functions) and memory (the driver over ports in memory). */
+/**
+ * Runs the conformance tests (slot-conformance.md) for the caller of remote calls, against both its
+ * state machine (`pure`) and the `Requester` class with in-memory I/O (`memory`).
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { STATUS } from '../../src/coordinator/rpc/rules/status.ts';
@@ -27,7 +30,8 @@ for (const [group, suffix] of [
       test(count === 1 ? key : `${key} ${count}`, () => runRow(row, level));
     }
 
-// A replier does not judge a refused call again while it stays posted.
+// The callee does not reevaluate a refused call while it stays posted, so the caller must withdraw
+// it before each retry.
 for (const level of LEVELS)
   test(`a call is withdrawn after each DELAY, not only the first (${level}) @mutants`, async () => {
     const world = openWorld(level, {});

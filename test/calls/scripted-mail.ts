@@ -1,4 +1,7 @@
-/** Mail by listings whose listings and readings a test can bend: scripted as the rows want them. */
+/**
+ * Wraps the mailbox of the callee of remote calls, so that tests can falsify its directory listings
+ * and file reads.
+ */
 import type {
   Announcement,
   MailKind,
@@ -10,13 +13,13 @@ import type {
 export class ScriptedMail implements ReplierMail {
   readonly endpoint: string;
   private readonly inner: ReplierMail;
-  /** By name of the mail: how often the next look shows it. 0 hides it. */
+  /** How many times each message appears in a listing, by name. 0 hides the message. */
   readonly times = new Map<string, number>();
-  /** Shown though they are not there. */
+  /** Messages that are listed but do not exist. */
   readonly ghosts: Announcement[] = [];
-  /** By name: a file of this size, of which nothing can be read. */
+  /** The sizes of simulated sparse files, which have no readable content, by name. */
   readonly sparse = new Map<string, number>();
-  /** Reads of files, by name. */
+  /** How many times each file has been read, by name. */
   readonly reads = new Map<string, number>();
 
   constructor(inner: ReplierMail) {

@@ -1,6 +1,7 @@
 /**
- * A replier for tests of the requester: a plain table of its own (not the product's), that answers
- * properly unless the test's script says otherwise for one arrival.
+ * A fake replier (callee) for testing the caller of remote calls. It has a simple slot table that
+ * is independent of the real implementation, and answers correctly unless the test's script injects
+ * a fault.
  */
 import {
   parseSealedCall,
@@ -12,18 +13,20 @@ import { ACCEPT, REJECT, STATUS } from '../../src/coordinator/rpc/rules/status.t
 import type { Call } from '../../src/base/records/generated/call.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
 
-/** What the script may want of one arrival. */
+/** A fault that the script can inject for one incoming call. */
 export type Injection =
   | { readonly kind: 'header'; readonly status: number }
   | { readonly kind: 'accept'; readonly status: number }
   | { readonly kind: 'denied'; readonly authentication: number }
-  /** Status of the first step of an opening. */
+  /**
+   * Sets the status of the first step of a request outside any session, such as `create-session`.
+   */
   | { readonly kind: 'opening'; readonly status: number }
   /** Step `index` (header not counted) answers DELAY. */
   | { readonly kind: 'step-delay'; readonly index: number }
-  /** Nothing happens. */
+  /** The call is dropped without being executed. */
   | { readonly kind: 'lose-call' }
-  /** Executed, but no answer. */
+  /** The call is executed, but not answered. */
   | { readonly kind: 'lose-reply' };
 
 export interface Answered {
@@ -42,7 +45,7 @@ interface TableSession {
   readonly id: string;
   readonly clientId: string;
   readonly slots: Map<number, TableSlot>;
-  /** Answers retries only. */
+  /** A dead session answers only retries. */
   isDead: boolean;
 }
 
@@ -66,12 +69,12 @@ const header = (call: Call): Record<string, unknown> | null =>
 export const workOf = (call: Call): readonly CallStep[] =>
   call.steps.filter(({ step }) => step !== 'sequence');
 
-/** Arguments of the first step of all. */
+/** Returns the arguments of the call's first step, which may be the `sequence` header. */
 export const argumentsOf = (call: Call): Record<string, unknown> => ({
   ...call.steps[0]?.arguments,
 });
 
-/** The argument `n` of the first step. */
+/** Returns the argument `n` of the first step after the header. */
 export const numberOf = (call: Call): unknown => {
   const args: { n?: unknown } | undefined = workOf(call)[0]?.arguments;
   return args?.n;
@@ -84,13 +87,15 @@ export class ScriptedReplier {
   limits: Limits;
   /** How often each step was executed, by its argument `n`. */
   readonly effects = new Map<unknown, number>();
-  /** Order in which new work was let in, by `n` of its first step. */
+  /**
+   * The argument `n` of each new call's first step, in the order in which the calls were accepted.
+   */
   readonly order: unknown[] = [];
-  /** Names of opening steps in the order of their first arrival. */
+  /** The step names of requests outside any session, in order of first arrival. */
   readonly openings: string[] = [];
   readonly verifiers: string[] = [];
   readonly headers: Record<string, unknown>[] = [];
-  /** Asked for each arrival; counts from 1. */
+  /** Chooses the fault, if any, for each incoming call. `arrival` counts from 1. */
   script: (call: Call, arrival: number) => Injection | null = () => null;
   arrivals = 0;
   sessions = new Map<string, TableSession>();
@@ -104,7 +109,7 @@ export class ScriptedReplier {
     this.limits = { highest: slotCount - 1, target: slotCount - 1, resizeGeneration: 0 };
   }
 
-  /** The table is lost, with or without the clients; a new life. */
+  /** Simulates a restart that loses all sessions and, optionally, all client records. */
   forget(clientsToo: boolean): void {
     this.life += 1;
     this.sessions = new Map();
@@ -154,7 +159,7 @@ export class ScriptedReplier {
     };
   }
 
-  /** True when a copy of this call was let in before. */
+  /** Returns true if a copy of this call has already been accepted. */
   isKnown(call: Call): boolean {
     const args = header(call);
     if (args === null) return false;

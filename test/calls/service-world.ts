@@ -1,4 +1,7 @@
-/** Whole masters in the simulated world that call each other while an item keeps their job open. */
+/**
+ * A test fixture of complete simulated masters that call each other, while one long-running item
+ * keeps their job open.
+ */
 import { compileProcedure } from '../../src/coordinator/rpc/procedures.ts';
 import type { Procedure } from '../../src/coordinator/rpc/rules/procedure.ts';
 import { loadSchemaCompiler } from '../../src/coordinator/rpc/schema.ts';
@@ -21,14 +24,14 @@ export interface Caller {
   readonly events: MasterEvent[];
   readonly drain: AbortController;
   readonly exit: Promise<MasterExit<MasterOutcome>>;
-  /** Resolves when its job is open. */
+  /** Resolves when the master has opened the job. */
   readonly calls: Promise<Calls>;
 }
 
-/** What the procedures of a master have done. */
+/** Records which test procedures have run. */
 export interface Effects {
   readonly ran: string[];
-  /** Aborted: `hang` comes back. */
+  /** Abort this to make the `hang` procedure return. */
   readonly release: AbortController;
 }
 
@@ -40,7 +43,7 @@ const TEXT = {
   properties: { text: { type: 'string' } },
 } as const;
 
-/** Loaded here: a simulated world knows no real files. */
+/** Loaded in advance, because real files cannot be read during a simulation. */
 const compile = await loadSchemaCompiler();
 
 export const procedures = (effects: Effects, clock: Pick<Clock, 'sleep'>): readonly Procedure[] => {

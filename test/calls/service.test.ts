@@ -1,4 +1,7 @@
-/** Masters of a simulated cluster call each other: what each call ends with, and what is left behind. */
+/**
+ * Tests remote calls between the masters of a simulated cluster: the outcome of each call, and the
+ * files left behind.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFlockstepError } from '../../src/base/errors/errors.ts';
@@ -19,7 +22,7 @@ const result = (said: CallResult): object => {
   return said.kind === 'replied' ? (said.result ?? {}) : {};
 };
 
-/** Files of calls, without journals. */
+/** Lists the files of calls and their answers, excluding journals. */
 const callFiles = (world: SimulatedWorld): string[] =>
   world.files.paths().filter((path) => path.includes('/calls/'));
 
@@ -125,7 +128,7 @@ test('a cancelled or timed-out call is reported as refused if it was not yet sen
     cancel.abort();
     assert.equal((await hanging).kind, 'unknown');
     assert.equal((await calls.call(1, 'hang', {}, { deadlineMs: 300 })).kind, 'unknown');
-    // Both slots stay taken; others go on.
+    // Both hanging calls still occupy their slots, but other calls proceed.
     result(await calls.call(1, 'echo', { text: 'second' }));
     effects.release.abort();
     assert.deepEqual(effects.ran, ['first', 'hang', 'hang', 'second']);
@@ -167,7 +170,8 @@ test('flockstep.stop stops the run as a signal would and replies to the caller',
     assert.deepEqual(await exitCodes(callers), [75, 75]);
     assert.ok(world.now < 60_000, `${world.now}`);
     assert.deepEqual(callFiles(world), []);
-    // Asked of that view alone: who resumes the job is not stopped by the journal.
+    // The request applied only to that view. Its journal entry must not stop masters that resume
+    // the job.
     const { callers: again } = startCallers(world, 2, { itemMs: 100, persistent: true });
     const [, second] = await opened(again);
     result((await second?.call(0, 'echo', { text: 'still here' })) as CallResult);
@@ -217,7 +221,7 @@ test('a call whose peer dies while executing it has an unknown outcome and runs 
 
 test('a master that was silent for too long publishes no reply when it wakes', () =>
   simulate({ seed: 'service-fence', clients: 2 }, async (world) => {
-    // It counts itself out after 9 s; the others would wait for one more.
+    // A silent master suspends itself after 9 s, one second before the others would drop it.
     const options = { memberTtlMs: 10_000 };
     const { callers, effects } = startCallers(world, 2, { itemMs: 60_000, options });
     const [calls] = await opened(callers);
@@ -250,11 +254,12 @@ test('a master that was silent for too long publishes no reply when it wakes', (
       'the call ends',
     );
     assert.ok(frames.length > 1, 'it wrote its register after it woke');
-    // Slot 0 was used for the second time; the reply to the first may still stand there.
+    // Search only for a reply to the second call on slot 0, because the first call's reply may
+    // still be published.
     const answer = frames.filter((text) => /"kind":"reply","name":"[0-9a-f]{32}\.0\.2"/.test(text));
     assert.equal(answer.length, 0, `it told its reply ${answer.length} times`);
     assert.equal((await call).kind, 'unknown');
-    // Nobody has gone on without it.
+    // The stalled master was not dropped from the view.
     assert.equal(outcomeOf(await sleeper.exit).exitCode, 0);
   }));
 

@@ -1,7 +1,11 @@
 /**
- * The world in which a row of the conformance table runs: a replier, the mailboxes of those who ask, and
- * a few looks inside. The same row runs on functions alone, on a replier over a simulated directory,
- * and on one in a process of its own over a real directory; so all of it can be done from outside.
+ * The fixture interface for the slot-table conformance tests, or rows (slot-conformance.md). A
+ * world contains a replier (callee) and its callers' mailboxes, and exposes some of the replier's
+ * state.
+ *
+ * Each row runs at three levels: on the pure functions, over a simulated directory, and in a child
+ * process over a real directory. Every operation must therefore work from outside the replier's
+ * process.
  */
 import type { MailKind } from '../../src/base/ports/mail.ts';
 import type { Reply } from '../../src/base/records/generated/reply.ts';
@@ -22,7 +26,7 @@ export interface WorldOptions {
   readonly graceMs?: number;
   readonly persistent?: boolean;
   readonly afterRestart?: 'reanimate' | 'dead';
-  /** Bytes of the cluster key; without one there are no verifiers. */
+  /** The cluster key. Without one, calls and replies are not signed. */
   readonly key?: Uint8Array;
 }
 
@@ -44,50 +48,53 @@ export const WORLD_DEFAULTS = {
 /** The replier's endpoint in every world. */
 export const REPLIER = 'rank-0';
 
-/** What was published for one call. */
+/** The answer that the replier published for one call. */
 export interface SeenAnswer {
   readonly as: 'reply' | 'refusal';
   readonly reply: Reply;
 }
 
 export interface SlotLook {
-  /** Over the record as it is kept, in any unambiguous form. */
+  /** A hash of the stored slot record, in any unambiguous encoding. */
   readonly hash: string;
   readonly state: string;
   readonly sequence: number;
-  /** Of the kept body. */
+  /** The size of the cached reply body. */
   readonly bytes: number;
 }
 
 export interface ClientLook {
   readonly hash: string;
   readonly confirmed: boolean;
-  /** On the replier's clock: only whether it changed says anything. */
+  /** Measured on the replier's clock, so it is useful only for detecting a renewal. */
   readonly leaseRenewedAtMs: number;
 }
 
 export interface Totals {
   readonly clients: number;
   readonly sessions: number;
-  /** Bytes of kept bodies, recounted. */
+  /** The total size of the cached reply bodies, recomputed from the slots. */
   readonly cachedBytes: number;
-  /** Published at this moment, to everybody. */
+  /** The number of replies currently published, to all callers. */
   readonly replies: number;
   readonly refusals: number;
-  /** Mail that was taken for noise so far. */
+  /** The number of messages discarded as invalid so far. */
   readonly noise: number;
 }
 
 export interface PostOptions {
-  /** How often the name is seen in one round: 2 is two workers with the same listing. */
+  /**
+   * How many times the call appears in one poll. 2 simulates two workers that process the same
+   * listing.
+   */
   readonly copies?: number;
 }
 
-/** What only a level with files can do. */
+/** Operations that are available only at the levels that use files. */
 export interface FileLevel {
   readonly kinds: readonly ('folder' | 'link' | 'pipe')[];
   put(from: string, kind: MailKind, file: string, text: string): Promise<void>;
-  /** Something that is no file under the name. */
+  /** Creates a directory, symbolic link or pipe where a regular file is expected. */
   putOdd(
     from: string,
     kind: MailKind,
@@ -97,24 +104,36 @@ export interface FileLevel {
   read(from: string, kind: MailKind, file: string): Promise<string | null>;
   names(from: string, kind: MailKind): Promise<readonly string[]>;
   remove(from: string, kind: MailKind, file: string): Promise<void>;
-  /** Answers whose name was taken by other bytes, so far. */
+  /** Counts the answers whose file already existed with different contents. */
   alarms(): Promise<number>;
-  /** Files of the journal by their names below its folder. To be changed while the replier is gone. */
+  /**
+   * Returns the contents of the journal's files, by relative path. Modify the files only while the
+   * replier is down.
+   */
   journal(): Promise<ReadonlyMap<string, string>>;
-  /** Null removes it. */
+  /** Writes a journal file, or removes it if `text` is null. */
   putJournal(name: string, text: string | null): Promise<void>;
   kill(): Promise<void>;
-  /** Restarts, and kills at the n-th named act of the start. False when it has fewer. */
+  /**
+   * Restarts the replier, and kills it at crash point number `act` of its startup. Returns false if
+   * startup has fewer crash points.
+   */
   restartAndKill(act: number): Promise<boolean>;
 }
 
-/** What only a simulated directory can do. */
+/** Injects faults into the replier's directory listings and file operations. */
 export interface ScriptLevel {
-  /** How often listings show this call from now on: 0 hides it, null ends the script. */
+  /**
+   * Sets how many times this call appears in each listing. 0 hides it, and null restores normal
+   * behaviour.
+   */
   show(name: string, times: number | null): void;
-  /** Listings show a call that is not there. */
+  /** Makes listings show a call that does not exist. */
   ghost(from: string, name: string): void;
-  /** Also, beside what was asked for before: the next operations of this kind below journal or mailboxes fail so. */
+  /**
+   * Makes the next `times` operations of this kind on the journal or the mailboxes fail. Earlier
+   * rules stay in effect.
+   */
   fail(rule: {
     readonly operation: string;
     readonly errno: string;
@@ -124,9 +143,9 @@ export interface ScriptLevel {
   }): void;
   /** How many operations have failed so far. */
   failures(): number;
-  /** Nothing fails any more. */
+  /** Removes all failure rules. */
   heal(): void;
-  /** One round of the replier, and everything that follows from it without time. */
+  /** Lets the replier poll once and finish the resulting work, without advancing its clock. */
   round(): Promise<void>;
 }
 
@@ -136,60 +155,75 @@ export interface RowWorld {
   readonly level: Level;
   readonly epoch: string;
   readonly options: Required<Omit<WorldOptions, 'key'>> & Pick<WorldOptions, 'key'>;
-  /** How long text that looks torn is left lying before it is answered or set aside. */
+  /**
+   * How long the replier waits for a partly written call to be completed before refusing or
+   * discarding it.
+   */
   readonly growMs: number;
 
-  /** Puts a call into the mailbox of `from` and announces it; again under the same name is a retry. */
+  /**
+   * Puts a call in the mailbox of `from` and announces it. Posting under the same name again is a
+   * retry.
+   */
   post(from: string, name: string, text: string, options?: PostOptions): Promise<void>;
-  /** A file of this size and nothing in it. */
+  /** Posts a sparse file of the given size, which contains no data. */
   postSparse(from: string, name: string, bytes: number): Promise<void>;
-  /** Text among the replies (not the calls) of the pair. */
+  /** Writes a file into the caller's replies directory instead of its calls directory. */
   postAmongReplies(from: string, name: string, text: string): Promise<void>;
-  /** Lets the replier work until nothing more happens without time or a gate. */
+  /** Runs the replier until all remaining work is waiting for the clock or for `release`. */
   settle(): Promise<void>;
-  /** What stands published for this call, or null. */
+  /** Returns the currently published answer to this call, or null. */
   answerTo(from: string, name: string): Promise<SeenAnswer | null>;
-  /** The requester has taken its answer: call, reply and refusal go. */
+  /** Removes a call and its reply or refusal, as happens when the caller has read the answer. */
   withdraw(from: string, name: string): Promise<void>;
 
   slot(session: string, slot: number): Promise<SlotLook | null>;
   client(clientId: string): Promise<ClientLook | null>;
-  /** How often work with this digest had its effect (of any class); '' for all work together. */
+  /**
+   * Counts the effects, of any class, of calls with this work digest. An empty digest counts those
+   * of all calls.
+   */
   effects(workDigest: string): Promise<number>;
   totals(): Promise<Totals>;
 
-  /** Time on the replier's monotonic clock. */
+  /** Advances the replier's monotonic clock. */
   advance(ms: number): Promise<void>;
-  /** The wall clock and the times of files are wrong by this much. */
+  /** Shifts the wall clock and file timestamps by `ms`. */
   jumpWallClock(ms: number): Promise<void>;
-  /** What waits at this gate goes on, or throws. Nothing waits: the next one to come does. */
+  /**
+   * Makes the test procedures that are blocked at the named gate return or throw. If none is
+   * blocked, this applies to the next one to arrive.
+   */
   release(gate: string, how: 'return' | 'throw'): Promise<void>;
-  /** The next request that makes something durable dies with the replier, before or after that. */
+  /** Makes the replier crash just before or just after its next durable commit. */
   crashAtCommit(when: 'before' | 'after'): Promise<void>;
-  /** The replier is gone (killed, if it still lives) for `awayMs`, then starts anew on its journal. */
+  /** Kills the replier if it is still running, and restarts it from its journal after `awayMs`. */
   restart(options?: { readonly awayMs?: number }): Promise<void>;
-  /** No room for new sessions just now. */
+  /** Sets whether the replier answers requests for new sessions with DELAY. */
   delay(isDelaying: boolean): Promise<void>;
   setTarget(session: string, target: number): Promise<void>;
   enforce(session: string): Promise<void>;
-  /** As if the slot had been used as often: its sequence is set, as durable as a real one. */
+  /** Durably sets a slot's sequence number, as if the slot had been used that many times. */
   presetSlot(session: string, slot: number, sequence: number): Promise<void>;
-  /** The last creation number of an unused client, contrived. */
+  /** Sets the last `create-session` sequence number of an unused client. */
   presetCreation(clientId: string, sequence: number): Promise<void>;
 
-  /** Another world of the same level; ends with this one. */
+  /** Creates another world of the same level, which ends together with this one. */
   other(options: WorldOptions): Promise<RowWorld>;
   close(): Promise<void>;
 }
 
 export interface Row {
-  /** As in test/vectors/slot-conformance.json. */
+  /** The row's name in test/vectors/slot-conformance.json. */
   readonly name: string;
   readonly options?: WorldOptions;
-  /** Levels at which this row cannot exist, and why. */
+  /** The levels at which this row cannot run, each with the reason. */
   readonly notAt?: Partial<Record<Level, string>>;
   run(world: RowWorld): Promise<void>;
 }
 
-/** Whether a row repeats itself as often as its statement says. Otherwise it does a part. */
+/**
+ * Whether a row runs the full number of iterations that the conformance table specifies, instead of
+ * a reduced number.
+ */
 export const isFullSize = ({ level }: RowWorld): boolean => isLong && level !== 'processes';

@@ -1,10 +1,11 @@
 /**
- * Calls over a file system whose replies get lost: a call of the system is done and reports failure, as
- * when a server's answer is lost and the repetition meets what the first one did.
+ * Tests remote calls on a file system that loses server replies: a system call takes effect but
+ * reports failure, as when a retransmitted request finds the result of the original.
  *
- * Whichever it is, nothing is executed twice, no slot stays taken and every call is answered. The short
- * form strikes every third call of each kind in one session, in three sessions, so that each call is
- * struck; with FLOCKSTEP_TEST_LONG=1 each call has a session of its own, with each way to report it.
+ * Whichever system call is affected, no procedure may run twice, no slot may stay occupied, and
+ * every remote call must be answered. By default, three sessions each fail every third system call
+ * of each kind, so that together they cover all. With FLOCKSTEP_TEST_LONG=1, each combination of
+ * system call and errno gets its own session.
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -13,16 +14,22 @@ import { shimForSuite, shimMissing } from './shim.ts';
 import { isLong } from '../support/long.ts';
 
 const AT_ONCE = 3;
-/** Of one test in its long form. */
+/** The timeout of one test with FLOCKSTEP_TEST_LONG=1. */
 const LONG_MS = 1_800_000;
 const LIMIT = { timeout: LONG_MS };
 const ANSWERS = 16;
-/** Sessions of the short form for one place. */
+/** The default number of sessions for each entry of `PLACES`. */
 const PERIOD = 3;
-/** After so many that were not met in a row there are no more of them. */
+/**
+ * After this many consecutive sessions without an injected fault, assume that all system calls have
+ * been covered.
+ */
 const MISSES_MAX = 6;
 
-/** The last ones are what a mount that gives up reports; a repetition reports the first one. */
+/**
+ * In each list, the first errno results from a retransmission. The others come from a mount that
+ * gives up.
+ */
 const ERRNOS: Readonly<Record<string, readonly string[]>> = {
   link: ['EEXIST', 'EIO', 'ESTALE', 'ETIMEDOUT'],
   mkdir: ['EEXIST', 'EIO', 'ESTALE', 'ETIMEDOUT'],
@@ -32,8 +39,9 @@ const ERRNOS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Where whose files are, and how many calls of each kind there are at least. Each call and each answer is
- * linked once; how many more links there are, and whose directories, depends on who comes first.
+ * Each entry has a process role, the path of its files, and the minimum number of system calls of
+ * each kind. Every remote call and answer is linked once. The number of other links, and which
+ * process creates the directories, depend on timing.
  */
 const PLACES: readonly (readonly [Role, string, Readonly<Record<string, number>>])[] = [
   ['replier', '/shared/', { link: ANSWERS, mkdir: 3, create: 20, unlink: 20, rename: 1 }],
@@ -47,7 +55,10 @@ describe(
   () => {
     const shim = shimForSuite();
 
-    /** Gives the kinds of the calls that were struck. */
+    /**
+     * Runs a session under these fault rules, and returns the name of each system call that was
+     * affected.
+     */
     const strike = async (who: Role, rules: readonly string[]): Promise<string[]> => {
       const job = await CallJob.run(shim, { rules: (role) => (role === who ? rules : []) });
       assert.deepEqual([job.deaths.length, job.replied], [0, ANSWERS]);
@@ -56,7 +67,8 @@ describe(
 
     const longForm = async (who: Role, rule: (time: number) => string): Promise<number> => {
       let struck = 0;
-      // One that fails anyway (the name is there) has no reply to lose.
+      // Tolerate a few misses: the fault is not injected into a call that fails anyway, for example
+      // because the name exists.
       for (let time = 1, missed = 0; missed < MISSES_MAX; time += 1) {
         const { length: count } = await strike(who, [rule(time)]);
         struck += count;

@@ -1,4 +1,7 @@
-/** Single looks through the imitated caches of an NFS client. test/rig/second-client.ts has whole commands. */
+/**
+ * Tests individual file lookups through the emulated caches of an NFS client.
+ * test/rig/second-client.ts tests whole commands.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';

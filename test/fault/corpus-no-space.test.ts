@@ -1,4 +1,7 @@
-/** A full file system: nothing half is visible, and with room again the same steps succeed. */
+/**
+ * Tests storing inputs and results on a full file system. No partial file may be visible, and the
+ * same steps must succeed once space is freed.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -38,7 +41,7 @@ const fill = (root: string): void => {
   });
 };
 
-/** Everything below a directory but directories. */
+/** Recursively lists the names of all entries that are not directories. */
 const filesIn = (path: string): string[] =>
   readdirSync(path, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())

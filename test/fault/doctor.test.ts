@@ -1,4 +1,7 @@
-/** `flockstep doctor` where calls lie, fail or hang: each by its name, with nothing left behind. */
+/**
+ * Tests `flockstep doctor` when system calls return false results, fail or hang. It must identify
+ * each problem and leave no files behind.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
@@ -87,7 +90,8 @@ describe('doctor under faults', { skip: shimMissing }, () => {
       code: 'lock-not-released',
       probe: 'lock_release',
     },
-    // The third lock call of the examining process is the holder's question, the fourth of the other one follows it.
+    // The third flock call of doctor's child checks that it still holds the lock. The fourth call
+    // of the competing lock process comes next.
     {
       rules: [`flock deny - 3 ${LOCK} doctor/child`, `flock grant - 4 ${LOCK} lock-process`],
       status: 65,

@@ -1,6 +1,6 @@
 /**
- * Faults that the field reports, of hosts, processes and quotas around whole runs. `row N` is the row of
- * test/fault/field-reports.md.
+ * Tests complete runs under host, process and quota faults that have been reported on real
+ * clusters. `row N` in a title refers to the table in test/fault/field-reports.md.
  */
 import assert from 'node:assert/strict';
 import {
@@ -37,7 +37,10 @@ import { command as runCommand } from '../support/command.ts';
 
 const ITEMS = 12;
 
-/** A master that can no longer say that it is gone: collections watch its register for one TTL. */
+/**
+ * Kills a master so that it cannot announce its exit. `gc` must then watch for its heartbeat for
+ * one member TTL.
+ */
 const killInItsFirstCommand = async (
   test: TestContext,
   fixture: Fixture,
@@ -79,7 +82,7 @@ test(
     assertExecutedOnce(fixture, 40);
     const views = readdirSync(join(fixture.path, 'dir', 'views'));
     assert.deepEqual(views, ['1.json'], 'nobody was taken for dead');
-    // A clock that is wrong is told as it is, so the fault was there.
+    // Despite the wrong clocks, each item needed only one attempt.
     const report = reportIn(ends[0]!);
     assert.equal(report.attempts, 40);
   },
@@ -161,7 +164,8 @@ describe('two processes breaking the same stale lock', { skip: shimMissing }, ()
       const words = ['gc', '--dir', dir, '--member-ttl', '6', '--json', '--yes'];
       return flockstep(t, words, { environment }).ended;
     };
-    // The slow one has found it dead, and removes in the end what the quick one has made meanwhile.
+    // The slow `gc` finds the lock stale, but its delayed rmdir removes the new lock that the quick
+    // `gc` has created in the meantime.
     const slow = collect('slow', ['rmdir delay 4000 1 gc.lock']);
     await waitUntil(() => shim.struck(join(fixture.path, 'slow')).length > 0, 'the slow one');
     const quick = collect('quick', []);
@@ -183,7 +187,8 @@ describe('timestamps with one-second resolution', { skip: lyingMissing }, () => 
     const fixture = makeFixture(t, ITEMS);
     for (const name of ['dir', 'out']) mkdirSync(join(pair.backing, name), { mode: 0o700 });
     await killInItsFirstCommand(t, fixture, pair.a.point);
-    // Whoever does not say that he is gone is watched for one TTL, under the lock.
+    // The killed master never announced its exit, so `gc` watches it for one member TTL while
+    // holding the lock.
     const words = ['--member-ttl', '8', '--json', '--yes'];
     const held = flockstep(t, ['gc', '--dir', join(pair.a.point, 'dir'), ...words]);
     await waitUntil(() => existsSync(join(pair.backing, 'dir', 'gc.lock')), 'the lock');

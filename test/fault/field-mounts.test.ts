@@ -1,6 +1,7 @@
 /**
- * Faults that the field reports, between two mounts that lie about locks and caches: what excludes nobody
- * is refused or noticed, what is late only takes its time. `row N` is the row of test/fault/field-reports.md.
+ * Tests faults that have been reported on real clusters, using two mounts that emulate broken locks
+ * and stale caches. A lock that fails to exclude must be refused or detected, while a stale cache
+ * may only cause delays. `row N` in a title refers to the table in test/fault/field-reports.md.
  */
 import assert from 'node:assert/strict';
 import {
@@ -43,14 +44,14 @@ import { runToEnd } from '../support/shimmed-run.ts';
 
 const ITEMS = 12;
 
-// Each test has mounts of its own; most of their time is waiting.
+// The tests run concurrently, because each has its own mounts and mostly waits.
 describe(
   'two mounts with faulty locks or stale caches',
   { skip: lyingMissing, concurrency: 3 },
   () => {
     const pairOf = pairsForSuite();
 
-    /** `qualify` from both mounts, with renewals back to back. */
+    /** Starts `qualify` on both mounts, with back-to-back renewals. */
     const startQualify = (
       test: TestContext,
       pair: Pair,
@@ -66,9 +67,9 @@ describe(
       );
     };
 
-    /** Where the proof is to succeed on whatever load the machine has. */
+    /** Long timeouts, for proofs that must succeed however busy the machine is. */
     const patient = ['--cluster-timeout', '60', '--member-ttl', '60'];
-    /** Where the refusal may come only with the deadline. */
+    /** A short timeout, for proofs that may fail only when it expires. */
     const brief = ['--cluster-timeout', '6', '--member-ttl', '60'];
 
     const records = async (
@@ -151,7 +152,8 @@ describe(
 
     it('rows 13 and 14: qualify and run succeed when failed lookups are cached for an hour', async (test) => {
       const pair = await pairOf(test, { 'absent-ms': 3_600_000 });
-      // The fault itself: who looks too early sees nothing, however often, and also in spite of a listing.
+      // First check that the fault works: a name that was looked up before it existed stays
+      // invisible, even after a listing shows it.
       const early = join(pair.b.point, 'early');
       assert.throws(() => statSync(early), /ENOENT/);
       writeFileSync(join(pair.a.point, 'early'), 'there');
@@ -169,7 +171,8 @@ describe(
 
     it('row 15: registers stay readable on a mount where a file replaced by rename temporarily disappears', async (test) => {
       const pair = await pairOf(test, { 'replaced-ms': 3_600_000 });
-      // The fault itself: an atomic replacement that readers elsewhere take for an absence.
+      // First check that the fault works: after an atomic replacement, the file appears to be
+      // missing on the other mount.
       const [ours, theirs] = [pair.a, pair.b].map(({ point }) => join(point, 'beat'));
       writeFileSync(ours!, 'one');
       assert.equal(readFileSync(theirs!, 'utf8'), 'one');

@@ -1,7 +1,8 @@
 /**
- * Row 45 of test/fault/field-reports.md: NFS, 9p and FUSE refuse every flag of renameat2 (do not replace,
- * exchange) by EINVAL. Under strace each renameat2 of a run, of the run after it and of the collection is
- * refused so, and there must be none: what must not replace is linked.
+ * Tests row 45 of test/fault/field-reports.md: NFS, 9p and FUSE reject all renameat2 flags
+ * (no-replace, exchange) with EINVAL. strace injects that error into a run, a second run and `gc`.
+ * None of them may call renameat2, because flockstep uses `link` to create a name without replacing
+ * it.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -18,7 +19,7 @@ const TRACE = [
 ];
 const ITEMS = 6;
 
-/** A tracer may be missing, or forbidden here. */
+/** strace may be missing, or tracing may be forbidden on this host. */
 const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
 
 describe(

@@ -1,7 +1,7 @@
 /**
- * Faults that the field reports, done to whole runs by the shim: whatever fails, lies or gets lost, each
- * item is published once, or the run says what broke and goes on where it was. `row N` is the row of
- * test/fault/field-reports.md.
+ * Tests complete runs under faults that have been reported on real clusters, injected by an
+ * LD_PRELOAD shim. Either each item is published exactly once, or the run reports the failure and
+ * can be resumed. `row N` in a title refers to the table in test/fault/field-reports.md.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -22,17 +22,21 @@ import { command as runCommand } from '../support/command.ts';
 import { inLongForm, isLong } from '../support/long.ts';
 
 const ITEMS = 12;
-/** A call that fails for good is tried again for the member TTL. */
+/** Shortens the member TTL, which is how long a persistently failing call is retried. */
 const BRIEF_RETRIES = ['--member-ttl', '15'];
 
-// Each test has rules and directories of its own; most of their time is waiting.
+// The tests run concurrently, because each has its own fault rules and directories and mostly
+// waits.
 describe(
   'runs under faults reported from real deployments',
   { skip: shimMissing, concurrency: 3 },
   () => {
     const shim = shimForSuite();
 
-    /** Under rules that a run must bear: done, once, nothing found against it; and the rules did strike. */
+    /**
+     * Asserts that a run tolerates these fault rules: every item runs exactly once, `verify` finds
+     * no problem, and the log of injected faults matches `struck`.
+     */
     const bears = async (
       test: TestContext,
       rules: readonly string[],
@@ -52,7 +56,7 @@ describe(
     };
 
     it('row 2: a run never relies on flock on a read-only descriptor, which can fail with EBADF', async (test) => {
-      // The rule itself bites: Node opens read-only by 'r'.
+      // First check that the rule works, using Node's read-only open flag 'r'.
       const rules = shim.alone(join(temporaryDirectory(test), 'rules'), [
         'flock-readonly fail EBADF * *',
       ]);
@@ -75,7 +79,8 @@ describe(
       const environment = { ...shim.alone(rulesFile, ['flock-readonly fail EBADF * *']) };
       const ends = await runToEnd(test, fixture, { environment });
       assertComplete(ends[0]!, fixture.output, ITEMS);
-      // What a read-only descriptor is told is looked at once at the start, and nothing rests on it.
+      // Ignore the startup probe, which tries to lock a read-only descriptor once. Nothing depends
+      // on its result.
       const own = shim.struck(rulesFile).filter((line) => !line.includes('/.flockstep-probe-'));
       assert.deepEqual(own, [], 'no lock was taken on a read-only descriptor');
     });
@@ -136,7 +141,7 @@ describe(
       );
     });
 
-    // fs-lost-replies.test.ts has each errno on a single call.
+    // fs-lost-replies.test.ts tests each errno on a single call.
     for (const errno of isLong ? ['EEXIST', 'ENOENT', 'EIO'] : ['EEXIST'])
       it(`row 21: a run completes when file operations often succeed but report ${errno}`, async (test) => {
         await bears(

@@ -1,4 +1,7 @@
-/** Errors on real files: calls of one of two masters fail, once or for good. */
+/**
+ * Tests I/O errors on real files: the file calls of one of two masters fail, either once or
+ * permanently.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
@@ -9,9 +12,12 @@ import { shimForSuite, shimMissing } from './shim.ts';
 import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 16;
-/** How often a read is tried within 1.5 s, below the retry policy. */
+/**
+ * The number of quick attempts that a read makes within 1.5 s, before the general retry policy
+ * takes over.
+ */
 const BRIEF_TRIES = 6;
-/** Leaves a file, and takes long enough for both masters to have some. */
+/** Writes an output file, and is slow enough for both masters to get items. */
 const COMMAND = ['sh', '-c', 'sleep 0.2; cat "$1"; cp "$1" "$2/copy"', 'sh', '{}', '{out}'];
 
 describe('file operations failing on one master', { skip: shimMissing, concurrency: 2 }, () => {
@@ -53,7 +59,8 @@ describe('file operations failing on one master', { skip: shimMissing, concurren
   it('read errors that outlast the quick retries neither fail an item nor stop the master', async (test) => {
     const fixture = makeFixture(test, 1);
     const rulesFile = join(fixture.path, 'rules');
-    // The reads of the listed input, of the file in {out} and of its stored content, and a probe.
+    // Fail the reads of the input, of the file in {out} and of its stored copy. A startup probe
+    // also fails once.
     const rules = [
       `read fail EIO * ${fixture.input}/`,
       'read fail EIO * /out/copy',
@@ -61,7 +68,8 @@ describe('file operations failing on one master', { skip: shimMissing, concurren
     ];
     const environment = shim.alone(rulesFile, ['fsync fail EIO 1 .flockstep-probe', ...rules]);
     const more = ['--max-attempts', '1'];
-    // A stored content is read only when an equal one is published.
+    // Write two identical files, because a stored file is read only when the same content is
+    // published again.
     const command = ['sh', '-c', 'echo x >"$1/copy"; echo x >"$1/equal"', 'sh', '{out}', '{}'];
     const ending = runToEnd(test, fixture, { masters: 1, environment, command, more });
     for (const [index, rule] of rules.entries()) {

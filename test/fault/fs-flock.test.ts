@@ -1,4 +1,6 @@
-/** A flock that lies, refuses, fails or is interrupted. */
+/**
+ * Tests the handling of flock calls that return false results, are denied, fail or are interrupted.
+ */
 import assert from 'node:assert/strict';
 import { describe, it, type TestContext } from 'node:test';
 import { FLOCK_ERRNOS } from '../../src/host/fs/locks/flock.ts';

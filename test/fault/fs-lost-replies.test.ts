@@ -1,4 +1,7 @@
-/** Calls that were done and report failure, and late errors: what the fs layer makes of them. */
+/**
+ * Tests how the file system layer handles delayed errors, and system calls that take effect but
+ * report failure.
+ */
 import assert from 'node:assert/strict';
 import {
   mkdirSync,
@@ -28,7 +31,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
   const freshRoot = async (test: TestContext): Promise<string> =>
     (await openCoordinationDirectory(`${temporaryDirectory(test)}/d`, { create: true })).root;
 
-  /** One call in a fresh directory under these rules. */
+  /** Performs one file operation in a child process under these fault rules. */
   const under = (root: string, rules: readonly string[], call: DriverCall): DriverAnswer => {
     shim.set(rules);
     return drive([call], shim.environment)[0]!;
@@ -57,8 +60,8 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     const answer = drive([create(root)], shim.alone(rulesFile, rules))[0]!;
     assert.ok(!answer.ok && answer.code === 'E_STORE');
     assert.match(answer.message, /publish .*views\/1\.json.*cannot be read back/);
-    // Its own name is awaited briefly: a master on its way out may be in this.
-    // It looks every 100 ms, and a busy machine only lowers the count.
+    // A master waits only briefly for a name that it created itself, because it may be shutting
+    // down. It polls every 100 ms, so a busy machine can only lower the count.
     const looks = shim.struck(rulesFile).filter((line) => line.startsWith('open')).length;
     assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });
@@ -170,10 +173,12 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     for (const [nth, call] of [
       [1, create(root, text)],
       [1, { call: 'append', root, path: 'views/log', text }],
-      // Its first write reserves the room of both lines.
+      // Fail the second write of a register (a master's state file), because the first only
+      // reserves space for its two lines.
       [2, { call: 'register', root, path: 'registers/1', writes: 1 }],
     ] as const) {
-      // The system takes half, then nothing more; the caller is shown the half that went well.
+      // The kernel accepts half of the data and rejects the rest, so the caller sees only a
+      // successful short write.
       const rules = [`write short - ${nth} ${root}`, `write fail ENOSPC ${nth}+ ${root}`];
       const answer = under(root, rules, call);
       assert.ok(!answer.ok && answer.code === 'E_NO_SPACE', JSON.stringify(answer));
@@ -209,13 +214,14 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     const root = await freshRoot(test);
     const make = (rule: string): DriverAnswer =>
       under(root, [rule], { call: 'makeDirectory', root, path: 'epochs/a' });
-    // Two clients at one moment: nothing was done by this call, and nothing is seen yet.
+    // Simulate a race between two clients: this mkdir has no effect, and the other client's
+    // directory is not yet visible.
     for (const errno of ['EEXIST', 'ESTALE', 'ENOENT']) {
       valueOf(make(`mkdir fail ${errno} 1 epochs/a`));
       assert.ok(statSync(`${root}/epochs/a`).isDirectory(), errno);
       rmdirSync(`${root}/epochs/a`);
     }
-    // Once more would have helped: what is wrong otherwise is told at once.
+    // Other errors are reported immediately, even though a retry would succeed here.
     for (const errno of ['EACCES', 'ENOSPC', 'EIO', 'EROFS']) {
       const answer = make(`mkdir fail ${errno} 1 epochs/a`);
       assert.ok(!answer.ok && answer.details['errno'] === errno, errno);

@@ -1,4 +1,7 @@
-/** A file system that is really full: nothing half published, and the code that says "resumable". */
+/**
+ * Tests writes to a real, full file system. No partial file may be published, and the error code
+ * must indicate that the job can be resumed.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { describe, it } from 'node:test';

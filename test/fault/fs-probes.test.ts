@@ -1,4 +1,7 @@
-/** Each of the nine local probes, made to fail on its own, fails by its own name. */
+/**
+ * Makes each of the nine local file system probes fail in turn, and checks that the error names
+ * that probe.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync } from 'node:fs';
@@ -13,7 +16,10 @@ import { LOCAL_OPERATIONS, type LocalOperation } from '../../src/base/ports/iden
 interface Fault {
   readonly probe: LocalOperation;
   readonly rule: string;
-  /** For a hang. Under load an earlier step can miss the deadline too, so the text is not golden. */
+  /**
+   * The expected message for a hang. It cannot be compared with a golden file, because under load
+   * an earlier step may time out instead.
+   */
   readonly cause?: RegExp;
 }
 

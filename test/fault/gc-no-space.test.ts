@@ -1,4 +1,4 @@
-/** `gc` on a full disk. */
+/** Tests `gc` on a full disk. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,9 +1,10 @@
 /**
- * Hangs one file call of each kind in each program, at its start, during its work and at its exit.
- * The program must end by itself and name the call, and a second run must finish the job.
+ * Makes one file call of each kind hang in each program, during startup, work or exit. The program
+ * must exit by itself and name the call, and a second run must finish the job.
  *
- * Only one call hangs in each process, so heartbeats continue and no peer can notice. Each case waits
- * for the shortest deadline, so the cases run side by side. The short form has one for each program.
+ * Only one call hangs in each process, so heartbeats continue and no peer can notice. The cases run
+ * concurrently, because each has to wait for a timeout, even at its shortest setting. Without
+ * FLOCKSTEP_TEST_LONG=1, only one case runs for each program.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -60,9 +61,12 @@ interface Program {
   readonly process: string;
   /** The kinds of call to try. Default: all. */
   readonly calls?: readonly string[];
-  /** A pattern of the shim for the paths that hang. Default: all in the job's directories. */
+  /**
+   * The paths that hang, as a pattern for the fault-injection shim. Default: all paths in the job's
+   * directories.
+   */
   readonly paths?: string;
-  /** The first write of a master that contains this text begins the phase. */
+  /** Each phase starts when a master first writes the given text. */
   readonly marks: { readonly work: string; readonly exit: string };
   readonly assertFinished: (ended: Ended) => void;
 }
@@ -136,7 +140,10 @@ const jobDirectory = (t: TestContext): string => {
   return join(top, 'job');
 };
 
-/** Resolves to the end of each master. `faults` has further variables for each. */
+/**
+ * Starts the masters, and returns a promise for each one's exit. `faults` holds extra environment
+ * variables, by rank.
+ */
 const run = (
   t: TestContext,
   cwd: string,
@@ -156,7 +163,10 @@ const options = { skip: shimMissing || missingCloudpickle, concurrency: 10 };
 describe('a hung file call', options, () => {
   const shim = shimForSuite();
 
-  /** Returns the first master's end, with the seconds since the hang. Null if it made no such call. */
+  /**
+   * Makes a call hang in the first master. Returns how that master exited and the seconds since the
+   * hang, or null if it made no such call.
+   */
   const hang = async (
     t: TestContext,
     cwd: string,
@@ -165,7 +175,7 @@ describe('a hung file call', options, () => {
     phase: Phase,
   ) => {
     const rules = join(cwd, '../rules');
-    // Unlike `hang`, a delay leaves a line that shows that it has struck.
+    // Use a long `delay` instead of `hang`, because the shim logs a delay when it starts.
     const hanging = `${call} delay 3600000 1 ${program.paths ?? `${cwd}/`} ${program.process}`;
     const holding = phase === 'start' ? null : `write delay 1000 1 ${cwd}/~${program.marks[phase]}`;
     const masters = run(t, cwd, program.commands(1), [shim.alone(rules, [holding ?? hanging])]);
@@ -198,7 +208,8 @@ describe('a hung file call', options, () => {
           t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
           const [, path, seconds] =
             /file call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(ended.stderr) ?? [];
-          // The master replaces its lock process by a deadline of its own.
+          // A hung lock process is handled differently: the master replaces it after a separate
+          // timeout.
           if (program.process !== 'lock-process') assert.ok(path?.startsWith(cwd), ended.stderr);
           assert.ok(Number(seconds ?? 0) <= DEADLINE_SECONDS + 2, ended.stderr);
           const [again] = await Promise.all(run(t, cwd, program.commands(2)));

@@ -1,6 +1,6 @@
 /**
- * A run whose lock calls begin to hang while it is under way: its masters' hearts beat on, then both
- * end with the lock's own message, and nothing of theirs is left.
+ * Tests a run whose lock calls start to hang partway through. Both masters must continue their
+ * heartbeats, then exit with the lock error and leave no processes behind.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
@@ -16,7 +16,10 @@ const MASTERS = 2;
 const ITEMS = 400;
 const LOCK_BOUND_MS = 6_000;
 
-/** An old fresh name may have been removed since the listing. */
+/**
+ * Returns an empty string on error, because a master may have removed an old file since the
+ * listing.
+ */
 const textAt = (path: string): string => {
   try {
     return readFileSync(path, 'latin1');
@@ -25,11 +28,15 @@ const textAt = (path: string): string => {
   }
 };
 
-/** The highest heartbeat in each register, by incarnation. */
+/**
+ * Returns the highest heartbeat number in each master's register (state file), keyed by the
+ * master's ID.
+ */
 const heartbeats = (directory: string): Map<string, number> => {
   const found = new Map<string, number>();
   const registers = join(directory, 'registers');
-  // On a busy machine a master may go over to fresh names, in a folder beside its register.
+  // On a busy machine, a master may switch to writing each update to a new file, in a directory
+  // next to its register.
   for (const name of readdirSync(registers, { recursive: true, encoding: 'utf8' })) {
     const incarnation = /^([0-9a-f]{32}).*\.json$/.exec(name)?.[1];
     if (incarnation === undefined) continue;
@@ -56,7 +63,8 @@ describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
         cliArgv([
           ...['master', '--size', `${MASTERS}`, '--rank', `${rank}`, '--run-id', 'hang'],
           ...['--dir', directory, '--input', input, '--output', output, '--workers', '1'],
-          // Where reads are slow a heart beats eight times in the TTL: several beats fit into the hang.
+          // Where reads are slow, there are eight heartbeats per TTL, so this TTL fits several into
+          // the hang.
           ...['--member-ttl', '12'],
           ...['--cluster-timeout', `${LOCK_BOUND_MS / 1000}`, '--json', '--'],
           ...['sh', '-c', 'echo $$ >> "$1"; sleep 0.1; cat "$2"', 'sh', witness, '{}'],
@@ -67,21 +75,22 @@ describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
     const executions = (): number =>
       existsSync(witness) ? readFileSync(witness, 'utf8').split('\n').length - 1 : 0;
     await waitUntil(() => executions() >= 10, 'some items to be started');
-    // The lock process and the worker host; the commands write their own pids.
+    // The masters' children are their lock processes and worker hosts. The commands record their
+    // own pids.
     const family = masters.flatMap(({ pid }) => childrenOf(pid));
     const helpers = family.filter((pid) =>
       readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('lock-process-child'),
     );
-    // More than one where a loaded machine made a call look as if it hung.
+    // A master can have more than one lock process if high load made a call appear to hang.
     assert.ok(helpers.length >= MASTERS, 'a lock process for each master');
 
     const hungMs = performance.now();
     shim.set(['flock hang - * /locks/ lock-process-child']);
-    // Both masters have usually reached for a lock by then.
+    // After this delay, both masters have usually tried to take a lock.
     await new Promise((wake) => setTimeout(wake, LOCK_BOUND_MS / 6));
     const before = heartbeats(directory);
     assert.equal(before.size, MASTERS);
-    // Two beats, because a master writes its register once more when it ends.
+    // Wait for two heartbeats, because a master writes its register once more when it exits.
     const haveBeaten = (): boolean =>
       [...before].every(([name, beat]) => (heartbeats(directory).get(name) ?? 0) >= beat + 2);
     await waitUntil(haveBeaten, 'heartbeats while the locks hang');
@@ -90,7 +99,7 @@ describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
     const elapsedMs = performance.now() - hungMs;
     for (const { status, stdout, stderr } of ends) {
       assert.equal(status, 70, stderr);
-      // Root reports, the others say a line.
+      // Root prints the error in its report, and the other masters print a one-line message.
       assert.match(stdout + stderr, /E_LOCK/);
       assert.match(stdout + stderr, /flock did not return within 6000 ms/);
     }

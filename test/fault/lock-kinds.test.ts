@@ -1,4 +1,4 @@
-/** The kinds of lock with real processes, between two mounts that imitate a faulty file system. */
+/** Tests each lock type with real processes, on two mounts that emulate a faulty file system. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -26,7 +26,7 @@ const ECHO = ['--', 'echo', '{}', ':::', ...ITEMS];
 const LONG_TIMEOUTS = ['--member-ttl', '180', '--cluster-timeout', '60'];
 
 const pythonMissing = missingPrograms({ python3: 'python3' });
-/** Its second barrier is open when the lock fails. */
+/** A group member that is waiting in its second barrier when the lock fails. */
 const PYTHON_MEMBER = `
 import json, sys
 from flockstep import FlockstepError, Master
@@ -43,7 +43,7 @@ print(json.dumps([code, master.exit_code, master.failed_renewal]))
 
 interface Ending {
   readonly statuses: readonly (number | null)[];
-  /** Only the root prints one. */
+  /** The root master's report. The other masters do not print one. */
   readonly report: Report;
 }
 
@@ -94,7 +94,8 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
     it(`when flock and fcntl are both faulty (${locks}), the run exits with 65 and suggests --lock names`, async (test) =>
       expectEnded(await runJob(test, await mountPair(test, { locks }), ECHO), 65, /--lock names/));
 
-  // The group without items breaks flock. model/lock-kinds also breaks each kind from the start.
+  // flock is covered by the test of a group without items. model/lock-kinds also tests each lock
+  // type when it is broken from the start.
   for (const [kind, cause] of [
     ['fcntl', GRANTED_TWICE],
     ['names', NAME_WON_TWICE],

@@ -1,4 +1,7 @@
-/** Locks by a process of their own, whose calls hang, fail, lie or die with it. */
+/**
+ * Tests the lock process, the child that makes a master's lock calls, when those calls hang, fail
+ * or return false results, and when the child dies.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
@@ -99,7 +102,7 @@ describe('a lock process', () => {
     const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
-    // A busy machine: whatever is started from now on takes long to come up.
+    // Simulate a busy machine, on which every new process is very slow to start.
     const slow = join(root, 'slow.cjs');
     const neverMs = 1_000_000;
     writeFileSync(slow, `Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ${neverMs})`);
@@ -209,7 +212,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assert.ok(locks.pids.length >= 2);
     assertFailed(await hung, 'ELOCKHANG', /^flock did not return within 8000 ms/);
     assert.ok(performance.now() - startMs >= boundMs - 1);
-    // What depended on that process is lost, by name.
+    // All locks served by the killed process are lost, and the errors give the reason.
     const lost = /was ended because flock did not return .* every lock that it held is lost/;
     assertFailed(await behind, 'ELOCKGONE', lost);
     assertFailed(await hanging.tryExclusive(), 'ELOCKGONE', lost);
@@ -219,7 +222,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     const isFree = async () => (await outside.tryExclusive()).kind === 'acquired';
     await waitUntil(isFree, 'the lock of the killed process');
     await waitUntil(() => !isRunning(first), 'the killed process to go');
-    // A fresh one serves the same file again.
+    // A new lock process can lock the same file again.
     shim.set([]);
     assert.deepEqual(await other.tryExclusive(), { kind: 'acquired' });
     const again = await open(locks, 'a.lock');
@@ -230,7 +233,8 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     shim.set(['create hang - * a.lock']);
     const { locks } = fixtureOf(test, 5_000);
     const hanging = assert.rejects(open(locks, 'a.lock'), goldenError(test, 'E_LOCK'));
-    // Queued behind it, sent by nobody yet: it is not the one that hangs.
+    // This request is queued behind the hanging one and has not been sent yet, so it must still
+    // succeed.
     const other = await open(locks, 'other.lock');
     assert.deepEqual(await other.tryExclusive(), { kind: 'acquired' });
     await hanging;

@@ -1,4 +1,7 @@
-/** Shows that the crash sweep of losses.test.ts finds deliberate bugs. */
+/**
+ * Checks that the crash sweep of losses.test.ts, which resumes a job after a crash at each file
+ * call, detects deliberate bugs.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, it } from 'node:test';
@@ -15,14 +18,17 @@ interface Case {
   readonly loss: string;
   /** More arguments for the sweep. */
   readonly more: readonly string[];
-  /** Any of the ways in which it may be noticed. */
+  /** Matches every message with which the sweep may report the bug. */
   readonly noticed: RegExp;
 }
 
-/** A sample of one is the crash after the end of the job. */
+/** With a sample size of one, the sweep tries only the crash after the job has finished. */
 const AT_THE_END = ['--sample', '1'];
 
-/** The short form goes straight to the crash that exposes the bug. The long form has to find one. */
+/**
+ * By default, runs only the crash that is known to expose the bug. With FLOCKSTEP_TEST_LONG=1, the
+ * sweep has to find one itself.
+ */
 const at = (crash: string): string[] => (isLong ? ['--sample', 'Infinity'] : ['--case', crash]);
 
 const CASES: readonly Case[] = [
@@ -99,7 +105,10 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** One bug for each thing that the sweep models: data, names, failed syncs, results and reports. */
+/**
+ * The bugs tested by default, one for each aspect that the sweep models: file data, directory
+ * entries, failed syncs, results and reports.
+ */
 const SHORT_FORM: ReadonlySet<FaultPoint> = new Set([
   'no-data-sync',
   'no-name-sync',

@@ -1,13 +1,14 @@
 /**
- * A job that crashes at any file call on the way of its items and is resumed: no item is lost, none that was told
- * as done is missing or run again, each result is there once. Also after a loss of power, which keeps what was
- * synced and no more.
+ * Crashes a job at each file call made while processing its items, then resumes it. No item may be
+ * lost, no item reported as done may be missing or run again, and each result must exist exactly
+ * once. This must also hold after a power failure, which preserves only synced data.
  *
- * The short form tries a few calls of each job, the long form all of them.
+ * By default, a few calls of each job are tried; with FLOCKSTEP_TEST_LONG=1, all are.
  *
- * strace records each call that changes the output directory. From every prefix of the calls the test
- * builds the tree that a crash leaves: `kill` keeps all writes, `power` only synced data and names, and
- * `some` adds a seeded part of the rest (names without data, short files, lost removals).
+ * strace records each call that changes the output directory. For every prefix of those calls, the
+ * test builds the tree that a crash would leave, under one of three loss models: `kill` keeps all
+ * writes, `power` keeps only synced data and names, and `some` also keeps a seeded random part of
+ * the rest (names without data, short files, lost removals).
  */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
@@ -34,20 +35,32 @@ import { isTraceable } from '../support/losses/trace.ts';
 import { amount, isLong } from '../support/long.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
-/** Of each job and each loss. */
+/** The number of crashes to try for each job and loss model. */
 const CASES = amount('FLOCKSTEP_LOSSES', 1, Infinity);
 const SEED = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
-/** Of one master while the other one lives: about as many as it has after the first execution. */
+/**
+ * The number of file calls at which to kill one master while the other survives. The larger value
+ * is roughly how many calls a master makes after its first command.
+ */
 const CALLS = amount('FLOCKSTEP_LOSSES', 2, 300);
-/** The short form strikes a few of them, far apart. The step is odd, so both ranks are struck. */
+/**
+ * By default, only a few widely spaced calls are tried. The step is odd, so that both ranks get
+ * killed.
+ */
 const CALL_STEP = isLong ? 1 : 17;
-/** Most of such a job is waiting for the master that was killed. */
+/** These jobs run concurrently, because they mostly wait for the killed master to time out. */
 const AT_ONCE = 4;
 const PHASES = ['before', 'half', 'after'] as const;
 
-/** Who survives that one survives most of what the others leave. */
+/**
+ * The default is `power` alone, because a job that survives it survives most states that the other
+ * models produce.
+ */
 const lossesTried = isLong ? LOSSES : (['power'] as const);
-/** The jobs of one item, with the crash that shows their syncs to be needed. The short form tries no other. */
+/**
+ * The single-item jobs, each with the crash that shows why its syncs are needed. By default, no
+ * other crash is tried for them.
+ */
 const STORED_CRASHES: Readonly<Record<string, Landmark>> = {
   failed: isAtFirstEnding,
   hushed: isAtFirstEnding,
@@ -56,10 +69,13 @@ const STORED_CRASHES: Readonly<Record<string, Landmark>> = {
 const jobsTried = jobs.filter(
   ({ name }) => isLong || name === 'two' || name === 'client' || name in STORED_CRASHES,
 );
-/** The moment at which a user first relies on an item exposes most missing syncs. */
+/**
+ * Selects the moment at which a user can first rely on an item. A crash there exposes most missing
+ * syncs.
+ */
 const isReliedOn: Landmark = ({ results, items }) => results.size + items.size > 0;
 
-/** The same calls on a disk that says yes to each sync and does nothing. */
+/** Rewrites a recording as if the disk acknowledged every sync without performing it. */
 const withoutSyncs = (recording: Recording): Recording => ({
   ...recording,
   acts: recording.acts.map((act) => ({
@@ -120,7 +136,7 @@ describe(
 const failingSyncs: readonly (readonly [job: string, step: string])[] = isLong
   ? Object.keys(FAILING_SYNCS).flatMap((step) => [
       ['failures', step] as const,
-      // Lines of a table do not move to history/.
+      // The results of table rows are never moved to history/.
       ...(step === 'history' ? [] : [['failures-table', step] as const]),
     ])
   : [['failures-table', 'result']];

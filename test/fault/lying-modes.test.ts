@@ -1,6 +1,7 @@
 /**
- * The modes of the lying file system that no field report asks for by itself, each shown to be what it
- * says, and what whole runs make of it: locks that are lost, and changes that are refused.
+ * Tests two modes of the fault-injecting ("lying") file system that field-reports.md does not
+ * cover: lost locks and refused writes. Checks that each mode works as described, and how a
+ * complete run handles it.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -24,7 +25,9 @@ import { inLongForm } from '../support/long.ts';
 
 const ITEMS = 16;
 
-/** Executions are witnessed outside the mounts. From the fourth on they wait for `fixture.allow`. */
+/**
+ * Logs each execution outside the mounts. The fourth and later executions wait for `fixture.allow`.
+ */
 const SCRIPT = `echo x >>"$2/x"
 [ "$(wc -l <"$2/x")" -lt 4 ] || until [ -e "$2/go" ]; do sleep 0.1; done
 sleep 0.4; cat "$1"`;
@@ -40,7 +43,7 @@ const begin = (test: TestContext, pair: Pair, more: readonly string[]) => {
   return { fixture, words, running: startRun(test, fixture, words) };
 };
 
-/** Another run, to a quiet place: nothing was lost, nothing is there twice. */
+/** Clears the faults, resumes the job, and asserts that no result is missing or duplicated. */
 const complete = async (
   test: TestContext,
   pair: Pair,
@@ -66,11 +69,11 @@ describe('modes of the fault-injecting file system', { skip: lyingMissing, concu
     assert.equal((await first.tryExclusive()).kind, 'acquired');
     assert.equal((await second.tryExclusive()).kind, 'contended');
     pair.set({ locks: 'lost' });
-    // The first operation on the mount of the holder loses it.
+    // The lock is lost at the next operation on the holder's mount.
     statSync(pair.a.point);
     assert.equal((await second.tryExclusive()).kind, 'acquired');
     assert.equal((await first.tryExclusive()).kind, 'contended');
-    // Honest from then on.
+    // After that, locks work correctly again.
     await second.close();
     assert.equal((await first.tryExclusive()).kind, 'acquired');
     const third = await theirs!.open('lock', { create: false });

@@ -1,7 +1,8 @@
 /**
- * Finds real file calls that bypass the retry policy: each place from which a master, its worker host
- * or its lock process calls node:fs fails in turn (support/outage-at-each-site.ts). A new call is
- * covered without being listed here, if this job reaches it.
+ * Finds real file calls that bypass the retry policy, by failing each node:fs call site in turn
+ * (support/outage-at-each-site.ts). This covers the master and its two helper processes, which run
+ * commands and take locks. A new call site is covered automatically, provided that this job reaches
+ * it.
  */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';

@@ -1,10 +1,10 @@
 /**
- * Partitions between real masters: two of them, each with a mount of its own of one directory, and one
- * mount stops answering, as that of a host that has lost its network does.
+ * Tests network partitions between two real masters. Each has its own mount of the same directory,
+ * and one mount stops responding, as if its host had lost the network.
  *
- * After the member TTL, the one that is cut off is dropped, finds that out when the mount answers again,
- * and joins again; if it never does, the thread beside its event loop ends it. The other one completes
- * the job. model/partition has cuts that are shorter than the TTL.
+ * The isolated master is dropped after the member TTL. It discovers this when its mount recovers,
+ * and rejoins. If the mount never recovers, a watchdog thread kills it. The other master completes
+ * the job. model/partition tests partitions shorter than the TTL.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -32,7 +32,7 @@ import { waitUntil } from '../support/wait.ts';
 import { command } from '../support/command.ts';
 
 const TTL_S = 10;
-/** Work for two minutes with one master. What is left after the partition takes no time. */
+/** Two minutes of work for one master. Items that remain after the partition finish immediately. */
 const ITEMS = 40;
 const ITEM_S = '3';
 const TIMEOUT_MS = 120_000;
@@ -46,7 +46,10 @@ interface Parted {
   readonly heal: () => void;
 }
 
-/** One master per mount; the one of the second mount is to be cut off. Both are at work. */
+/**
+ * Starts one master on each mount, and waits until both run items. `far` is the one that will be
+ * cut off.
+ */
 const startParted = async (context: TestContext, pair: Pair): Promise<Parted> => {
   const outside = makeFixture(context, ITEMS);
   const fixture = {
@@ -58,7 +61,8 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
   const member = (who: string, { point }: LyingMount): Member => {
     const places = ['--dir', `${point}/dir`, '--output', `${point}/out`, '--input', fixture.input];
     const limits = ['--join', '--workers', '1', '--member-ttl', `${TTL_S}`, '--json'];
-    // Views are counted behind the mounts: a command of the test asks no mount that is cut off.
+    // The script counts views in the backing directory, so that it never blocks on the frozen
+    // mount.
     const script = ['sh', '-c', SCRIPT, 'sh', fixture.witness, '{}', fixture.directory];
     const started = start(context, cliArgv(['master', ...limits, ...places, '--', ...script]), {
       WHO: who,
@@ -90,7 +94,10 @@ const startParted = async (context: TestContext, pair: Pair): Promise<Parted> =>
   };
 };
 
-/** All is published once, nothing ran twice at a time under valid tokens, and the audit agrees. */
+/**
+ * Finishes the job. Asserts that every item is published once, that no item ran twice at the same
+ * time under valid tokens, and that `verify` passes.
+ */
 const complete = async ({ fixture, near, far }: Parted): Promise<void> => {
   writeFileSync(`${fixture.witness}.hurry`, '');
   const { status, stderr } = await near.ended;
@@ -100,7 +107,7 @@ const complete = async ({ fixture, near, far }: Parted): Promise<void> => {
   assert.equal(stormFault(executions, viewsOf(fixture)), null);
   const results = publishedResults(fixture.output);
   assert.equal(results.length, ITEMS);
-  // What the far one ran under tokens that it had lost is published by nobody.
+  // No result that the isolated master produced under a lost lease may be published.
   const newest = new Map<string, number>();
   for (const { item, token } of executions)
     newest.set(item, Math.max(token, newest.get(item) ?? 0));

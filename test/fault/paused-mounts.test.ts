@@ -1,6 +1,6 @@
 /**
- * Real masters on bindfs mounts whose daemons are stopped. The TTL is shortened to save time;
- * rig/server-pauses uses the default options.
+ * Tests real masters on bindfs mounts whose daemons are paused, which simulates a file server
+ * outage. The TTL is shortened to save time; rig/server-pauses uses the default options.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -25,7 +25,10 @@ import { tagIf } from '../support/tags.ts';
 const TIMING = '--member-ttl 12 --outage-timeout 1h';
 const WAIT_MS = 120_000;
 
-/** Each command logs its pid and item on the local disk, and waits for its host's file `go-HOST`. */
+/**
+ * Sets up two hosts with their own mounts. Each command logs its pid and item on the local disk,
+ * then waits for its host's file `go-HOST`.
+ */
 const siteOf = (t: TestContext) => {
   const daemons = new Map<string, number[]>();
   const started: Running[] = [];
@@ -145,7 +148,8 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
       if (when === 'after') {
         site.release('b');
         await other.ended;
-        // Beyond the margin for clocks, so that only the stamps reveal the write.
+        // Wait longer than the allowance for clock skew, so that only a comparison of file metadata
+        // can reveal the late write.
         await sleep(6_000);
       }
       site.signalServer('a', 'SIGCONT');

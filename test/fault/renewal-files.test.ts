@@ -1,4 +1,4 @@
-/** Real masters under whose feet the lock file, a root directory or a mount is exchanged. */
+/** Tests real masters whose lock file, job directory or mount is replaced while they run. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, readdirSync, renameSync, unlinkSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { ITEMS, Job, type Settings } from '../support/renewal-job.ts';
 import { inLongForm, isLong } from '../support/long.ts';
 import { waitUntil } from '../support/wait.ts';
 
-/** Another file with the same bytes under the same name. */
+/** Replaces the lock file with an identical copy. */
 const replaceLock = (job: Job): void => {
   const path = job.lock;
   cpSync(path, `${path}.copy`);
@@ -20,8 +20,8 @@ const replaceLock = (job: Job): void => {
 const unlinkLock = (job: Job): void => unlinkSync(job.lock);
 
 /**
- * A copy stands where the directory stood. The job is suspended meanwhile, because `cp` would
- * otherwise overwrite the register in which one master tells the others of its failure.
+ * Replaces a directory with a copy. The job is suspended meanwhile, because `cp` could otherwise
+ * overwrite the state file in which a master reports its failure to the others.
  */
 const replaceDirectory = (job: Job, path: string): void => {
   const suspended = job.processes();
@@ -29,7 +29,8 @@ const replaceDirectory = (job: Job, path: string): void => {
   try {
     renameSync(path, `${path}.moved`);
     const copied = spawnSync('cp', ['-a', `${path}.moved`, path], { encoding: 'utf8' });
-    // A command that had just begun may add or remove a file while it is copied.
+    // Tolerate a partial copy, because a command that has just started may add or remove a file
+    // during it.
     if (!readdirSync(path).length) throw new Error(`cp failed: ${copied.stderr}`);
   } finally {
     signalEach(suspended, 'SIGCONT');
@@ -38,7 +39,10 @@ const replaceDirectory = (job: Job, path: string): void => {
 
 type FileBreak = Omit<Break, 'job'> & { masters: number; settings?: Settings; items?: number };
 
-/** Commands that ignore TERM. That of the first item never ends, so the job outlasts any delay. */
+/**
+ * Builds a command that ignores TERM. For the first item it never exits, so the job outlasts any
+ * delay.
+ */
 const commandOf = (seconds: number): string[] => [
   'sh',
   '-c',
@@ -48,22 +52,29 @@ const commandOf = (seconds: number): string[] => [
 ];
 
 /**
- * Masters whose coordination directory is exchanged cannot reach each other, so only a timeout ends
- * them. A renewal gets a third of the TTL, which makes it as patient as every wait of the tests.
+ * Once the coordination directory is replaced, the masters cannot reach each other, so only a
+ * timeout stops them. A renewal times out after a third of the TTL, which here matches the tests'
+ * other timeouts.
  */
 const TIMEOUTS = { memberTtlMs: 180_000, clusterTimeoutMs: 60_000 };
 
-/** Nothing of the job looks at a file while its commands run: the renewal alone notices. */
+/** A job that accesses no files while its commands run, so only a renewal can detect the fault. */
 const QUIET = {
   isQuiet: true,
   items: 4,
   settings: { ...TIMEOUTS, command: ['sh', '-c', 'sleep 3600', 'sh', '{}'] },
 };
 
-/** Commands end all the time, so the work may notice before the renewal does. */
+/**
+ * A job whose commands finish constantly, so item processing may detect the fault before a renewal
+ * does.
+ */
 const BUSY = { items: 600, settings: { command: commandOf(0.4) } };
 
-/** The message depends on the phase that a fault meets, so the masters wait for it at one point. */
+/**
+ * The error message depends on the proof phase in which the fault occurs, so the masters pause at a
+ * fixed point until it is injected.
+ */
 const DEFAULTS: Settings = { ...NO_TIMEOUTS, command: commandOf(2), pause: 'at the start' };
 
 const ROOT =
@@ -82,7 +93,8 @@ const FILES: readonly FileBreak[] = [
     strike: unlinkLock,
     text: /cluster lock file was missing or empty between generations/,
   },
-  // The short form replaces the output directory of a busy job, and this one of a quiet job.
+  // By default, the tests replace only the output directory of a busy job, and the coordination
+  // directory of a quiet one.
   ...inLongForm(2, 3).map((masters) => ({
     ...BUSY,
     settings: { ...BUSY.settings, ...TIMEOUTS },
@@ -139,7 +151,7 @@ function namespacesMissing(): string | false {
   return tried.status === 0 ? false : `no mounts of one's own here: ${tried.stderr.trim()}`;
 }
 
-/** Mounts as the last master sees them, and nobody else. */
+/** Runs `mount` in the last master's private mount namespace. */
 const mount = (job: Job, ...words: string[]): void => {
   const pid = String(job.masters.at(-1)?.child.pid);
   const done = spawnSync('nsenter', ['--target', pid, '--mount', 'mount', ...words], {
@@ -154,10 +166,15 @@ const bindOther = (job: Job, over: string): void => {
   mount(job, '--bind', other, over);
 };
 
-/** A mount that comes within a generation hides the proof's files, and its master reports that. */
+/**
+ * A mount that appears during a proof hides the proof's files, so the affected master may report
+ * ENOENT instead.
+ */
 const HIDDEN_ROOT = new RegExp(`${ROOT.source}|master \\d .* failed: .*ENOENT`);
 
-/** Further combinations of the directory, the way to replace it, and who notices. */
+/**
+ * More combinations of which directory is replaced, how it is replaced, and which check detects it.
+ */
 const MORE_MOUNTS: readonly FileBreak[] = [
   {
     name: 'another directory mounted over the output',
@@ -225,7 +242,7 @@ describe('files replaced during a run', { concurrency: 3 }, () => {
   describe('mounts that change for only one master', { skip: namespacesMissing() }, () => {
     for (const { masters, settings, items = ITEMS, ...broken } of MOUNTS)
       it(`${masters} masters exit with 70 and report matching counts after a mount changes: ${broken.name}`, async (context) => {
-        // The last master lives in a mount namespace of its own, where `place` is a mount.
+        // The last master runs in its own mount namespace, where `place` is a mount point.
         const prefix = (rank: number, place: string): string[] =>
           rank === masters - 1
             ? [...UNSHARE, 'sh', '-c', 'mount --bind "$1" "$1" && shift && exec "$@"', 'sh', place]

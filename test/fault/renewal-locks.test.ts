@@ -1,4 +1,7 @@
-/** Real masters whose lock begins to lie, fail or hang while they work: all of them stop, alike. */
+/**
+ * Tests real masters whose lock calls start to return false results, fail or hang during a job. All
+ * masters must stop in the same way.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { locateJob } from '../../src/jobs/reader/locate.ts';
@@ -10,7 +13,7 @@ import type { Job } from '../support/renewal-job.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { inLongForm } from '../support/long.ts';
 
-/** The lock that the proof is about, of any view; the short locks of the ledger stay honest. */
+/** Matches the proof's lock files in any view. The ledger's short-lived locks keep working. */
 const LOCK = '/cluster.';
 
 const onAll = (job: Job, rule: string): void => {
@@ -21,10 +24,10 @@ interface Fault {
   readonly name: string;
   readonly masters: number;
   readonly rule: string;
-  /** Ranks that it strikes; all when left out. */
+  /** The affected ranks. Default: all. */
   readonly ranks?: readonly number[];
   readonly text: RegExp;
-  /** Only the proof's deadline can reveal it. */
+  /** True if the fault can be detected only by the proof's timeout. */
   readonly hangs?: boolean;
 }
 

@@ -1,8 +1,10 @@
 /**
- * Whole runs on a file system that fills up under them: every master ends 75 and says so, nothing is
- * visible by halves, and with more room the next run does what is left, each item once.
+ * Tests complete runs on a file system that fills up. Every master must report the problem and exit
+ * with status 75, and no partial result may be visible. Given more space, the next run must do each
+ * remaining item once.
  *
- * The small file system holds both directories; inputs and scripts stand elsewhere.
+ * The small file system holds the output and coordination directories. Inputs and scripts are
+ * stored elsewhere.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
@@ -44,11 +46,14 @@ const assertNoSpace = (ends: readonly Ended[]): void => {
   for (const ended of ends) assertRefused(ended, 'E_NO_SPACE', /ENOSPC|no space|is full|left/i);
 };
 
-/** The next run, with one master. */
+/** Resumes the job with one master. */
 const resume = (fixture: Fixture, words: MasterWords): Promise<Ended> =>
   runCommand(masterWords(fixture, { ...words, size: 1 }));
 
-/** Runs until it is full, then with room for all: what was done stays as it was. */
+/**
+ * Runs the job until the disk is full, then enlarges the disk and resumes. Earlier results must
+ * survive.
+ */
 const fillAndResume = async (
   t: TestContext,
   small: Small,
@@ -61,7 +66,7 @@ const fillAndResume = async (
   await whileFull?.();
   const before = visibleResults(output);
   assert.ok(before.length < ITEMS, `${before.length} fitted`);
-  // Again without more room: it says the same, and still loses nothing.
+  // Resuming without more space gives the same error, and still loses nothing.
   assertNoSpace([await resume(fixture, words)]);
   assert.equal(remount(mount, room), '');
   assertComplete(await resume(fixture, words), output, ITEMS);
@@ -69,7 +74,7 @@ const fillAndResume = async (
   for (const item of before) assert.ok(after.includes(item), 'what was published stays');
 };
 
-/** 100 kB of {out} that differs from item to item, and one line of standard output. */
+/** Writes 100 kB of item-specific data to {out}, and one line to standard output. */
 const LARGE = ['sh', '-c', 'yes "$(cat "$1")" | head -c 100000 >"$2/large" && cat "$1"', 'sh'];
 
 test('row 24: a run stops when its results fill the disk, and resumes once there is space @gate', async (t) => {
@@ -96,13 +101,13 @@ test('a run stops when it runs out of inodes, and resumes once there are more', 
 });
 
 test('commands that fail on a full disk do not use up their attempts, and the job can be resumed', async (t) => {
-  // It takes away again what it could not finish, so that there is room to say that it failed.
+  // The command removes its partial file, which leaves space for recording its failure.
   const command =
     'head -c 1000000 /dev/zero >"$2/large" && cat "$1" >>"$2/large" || { rm "$2/large"; exit 1; }';
   const small = smallWorld(t, 'size=4m', ['sh', '-c', command, 'sh', '{}', '{out}']);
   if (small === null) return;
-  // One attempt is all that an item has.
-  // One command at a time: nobody else takes the room in which its failure is written down.
+  // Each item gets only one attempt. Commands run one at a time, so that no other command takes the
+  // space needed to record a failure.
   const words = { ...small.words, size: 1, more: ['--max-attempts', '1'] };
   await fillAndResume(t, { ...small, words }, 'size=64m');
 });

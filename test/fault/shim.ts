@@ -1,5 +1,6 @@
 /**
- * The fault shim for suites of tests (its rules: src/testing/faults/shim.c).
+ * Sets up the fault shim for a test suite. The shim is an LD_PRELOAD library that makes system
+ * calls fail according to rules; see src/testing/faults/shim.c for their syntax.
  *
  *   const shim = shimForSuite();              // in a describe with { skip: shimMissing }
  *   shim.set(['link lost EEXIST 1 views/']);
@@ -16,7 +17,7 @@ export type { Shim };
 /** The reason to skip tests that need the shim, or false. */
 export const shimMissing: string | false = whyMissing();
 
-/** The shim of one suite: built before its tests, removed after them. */
+/** Returns a shim that is built before the current suite's tests and removed after them. */
 export const shimForSuite = (): Shim => {
   let shim: Shim | null = null;
   let directory: string | null = null;

@@ -1,12 +1,12 @@
 /**
- * Crash points of changes of a view (P-170): the master that proposes one is killed before, in the
- * middle of or after each file act of a join, a leave, an eviction and the death of root; also while
- * it holds the lock that the new view proves, or that of a shard. The others always make the next view and complete
- * the job.
+ * Tests crashes during view changes (P-170). The master that proposes the new view is killed
+ * before, during or after each file operation of a join, a leave, an eviction and a replacement of
+ * root. It is also killed while it holds the new view's proof lock or a shard's lock. The survivors
+ * must always create the next view and complete the job.
  *
- * Masters are clients of their own by a synthetic identity, so that each view proves a lock. The short
- * form strikes one act of each kind; with FLOCKSTEP_TEST_LONG=1 each act of each kind is struck
- * in each phase, at its first, second, … time until there is none any more.
+ * Each master has a synthetic client identity, so that every view runs a lock proof. By default,
+ * one operation is tried for each kind of view change. With FLOCKSTEP_TEST_LONG=1, every operation
+ * is tried for every kind and phase, at each of its occurrences.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -14,12 +14,15 @@ import { ViewJob, type Kind, type Strike } from '../support/view-crashes.ts';
 import { shimForSuite, shimMissing } from './shim.ts';
 import { isLong } from '../support/long.ts';
 
-/** Of one kind in its long form. */
+/** The timeout for testing one kind of view change with FLOCKSTEP_TEST_LONG=1. */
 const LIMIT = isLong ? { timeout: 14_400_000 } : {};
-/** Of an act in the long form: registers are written without end. */
+/**
+ * The most occurrences of one operation to try. A limit is needed because masters rewrite their
+ * state files (`registers/`) indefinitely.
+ */
 const TIMES_MAX = 12;
 
-/** In the order in which they happen; N is the number of the new view. */
+/** The file operations of a view change, in order. N is the number of the new view. */
 const ACTS: (readonly [act: string, phases: readonly Strike['phase'][]])[] = [
   ['write /tmp/~flockstep-view-v2', ['before', 'half', 'after']],
   ['link /views/N.json', ['before', 'after']],
@@ -38,7 +41,7 @@ const ACTS: (readonly [act: string, phases: readonly Strike['phase'][]])[] = [
   ['unlock /locks/0.N.lock', ['before']],
 ];
 
-/** Of the short form, by kind: which act is struck, and in which phase. */
+/** The default crash point for each kind of view change. */
 const SHORT: Readonly<Record<Kind, Strike>> = {
   join: { act: 'write 1 /tmp/~flockstep-view-v2', phase: 'half' },
   leave: { act: 'link 1 /views/N.json', phase: 'after' },
@@ -46,21 +49,27 @@ const SHORT: Readonly<Record<Kind, Strike>> = {
   'new root': { act: 'unlock 1 /locks/0.N.lock', phase: 'before' },
 };
 const KINDS = Object.keys(SHORT) as Kind[];
-/** Work for a minute with three masters. What is left after the last strike takes no time. */
+/** A minute of work for three masters. Items that remain after the last kill finish immediately. */
 const ITEMS_PER_STRIKE = 60;
 const ITEM_SECONDS = 3;
 
 describe('crashes during a view change', { skip: shimMissing, concurrency: 4 }, () => {
   const shim = shimForSuite();
 
-  /** In one job, so that the survivors of a strike serve the next one. */
+  /**
+   * Tries the default crash points in a single job, so that the survivors of each crash take part
+   * in the next.
+   */
   const eachOnce = async (context: TestContext): Promise<void> => {
     const job = new ViewJob(context, shim, ITEMS_PER_STRIKE * KINDS.length, ITEM_SECONDS);
     for (const kind of KINDS) assert.ok(await job.strike(kind, SHORT[kind]), SHORT[kind].act);
     context.diagnostic(await job.complete());
   };
 
-  /** Each act at its first, second, … time, until it did not come to that in two transitions. */
+  /**
+   * Crashes at the first occurrence of each operation, then the second, and so on, until two
+   * consecutive view changes fail to reach it.
+   */
   const everyTime = async (context: TestContext, kind: Kind): Promise<void> => {
     const job = new ViewJob(context, shim, 20_000, 0.4);
     for (const [act, phases] of ACTS)

@@ -1,4 +1,7 @@
-/** A run that follows a killed one: the dead are ruled out by the member TTL, whatever the join timeout is. */
+/**
+ * Tests a run that follows a killed one. It must wait for the member TTL to establish that the old
+ * masters are dead, regardless of its join timeout.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';

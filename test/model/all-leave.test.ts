@@ -1,4 +1,7 @@
-/** A batch system ends a job: each master is asked to leave, and the requests come a moment apart. */
+/**
+ * Simulates a batch system ending a job: every master is asked to leave, at slightly different
+ * times.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterPorts } from '../../src/index.ts';
@@ -15,7 +18,7 @@ import { outcomeOf, startMaster, startMasters, treeCommand, type Started } from 
 const SEEDS = amount('FLOCKSTEP_SEEDS', 3, 1_000);
 const TTL_MS = 30_000;
 
-/** A job that would not end by itself. */
+/** Sets up a job with too many items to finish during the test. */
 const endless = (world: SimulatedWorld, durationMs: number) => {
   world.files.put('input/root', Buffer.from('1'));
   const tree = treeCommand(20);
@@ -51,7 +54,7 @@ const play = async (seed: number): Promise<void> => {
   const size = random.pick([2, 2, 3, 4]);
   const apartMs = random.pick([5, 30, 200, 1_000]);
   const durationMs = random.pick([50, 300, 2_000]);
-  // Without late data, for which the proof may refuse the file system.
+  // Omit the faults that delay data, because the proof might then reject the file system.
   const { latencyMs, nudges, tornReads } = drawFaultPlan(random);
   const faults = { latencyMs, nudges, tornReads };
   const clients = random.pick([1, size]);
@@ -79,7 +82,8 @@ test('both masters exit promptly if the second is asked to leave while root is p
     const { command, begun } = endless(world, 300);
     const options = { size: 2, memberTtlMs: TTL_MS };
     const other = startMaster(world, { client: 1, command, options: { ...options, rank: 1 } });
-    // The link and the end of root's workers take so long that the other master sees each state.
+    // Slow down root's creation of the view and its worker shutdown, so that the other master sees
+    // each intermediate state.
     const around = (ports: MasterPorts): MasterPorts => {
       const { directory, clock } = ports;
       const createOnce = directory.createOnce.bind(directory);

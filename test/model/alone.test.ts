@@ -1,4 +1,7 @@
-/** A master that is alone waits for nobody: in virtual time, so that a machine's speed does not count. */
+/**
+ * Tests that a lone master never waits for peers. Uses virtual time, so the machine's speed does
+ * not matter.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';
@@ -6,7 +9,10 @@ import { outcomeOf, startMaster } from './cluster.ts';
 
 const COMMAND_MS = 100;
 const ITEMS = 4;
-/** Of the simulated files and pipes; the least pause of a loop that polls is 25 ms. */
+/**
+ * The time allowed for simulated file and pipe operations. It is below the shortest polling
+ * interval, 25 ms.
+ */
 const ROOM_MS = 20;
 
 test('a single master exits as soon as its last result is published', (context) =>

@@ -1,4 +1,7 @@
-/** A few seeds of test/support/bad-days-run.ts; test/support/bad-days-main.ts runs many. */
+/**
+ * Runs a few seeds of the random host and file failure simulation in test/support/bad-days-run.ts.
+ * Use test/support/bad-days-main.ts to run many.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newBadDaysTally, runBadDays } from '../support/bad-days-run.ts';

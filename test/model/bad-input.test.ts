@@ -1,8 +1,8 @@
 /**
- * Damaged records, and masters that do not belong together: every master ends with one code and names
- * the cause. Once that is mended, the same masters do what is left.
+ * Tests damaged records and incompatible masters. Every master must exit with the same error code
+ * and name the cause. Once the problem is fixed, the same masters must finish the job.
  *
- * The simulation has no symbolic links. The `bad-input-*` files of test/process have those.
+ * The simulation has no symbolic links, so the `bad-input-*` files in test/process cover those.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -16,7 +16,7 @@ import { published, startMasters, type Started } from './cluster.ts';
 const ITEMS = 4;
 const MIB = 1024 * 1024;
 
-/** Null puts a directory in the place of the file. */
+/** Ways to damage a file, by name. Null replaces the file with a directory. */
 type Damages = Readonly<Record<string, Damage | null>>;
 
 class Job {
@@ -61,7 +61,7 @@ class Job {
     assert.equal(published(this.world).length, ITEMS);
   }
 
-  /** In the order of their numbers. */
+  /** Returns the matching paths, ordered by the numbers in their names. */
   pathsLike(pattern: RegExp): string[] {
     const paths = this.world.files.paths().filter((path) => pattern.test(path));
     return paths.toSorted((a, b) => a.length - b.length);
@@ -103,7 +103,7 @@ const assertRefused = async (
   }
 };
 
-/** The simulated directory names a file that it cannot read without its own path. */
+/** Strips the first path component, which the simulated directory omits from its read errors. */
 const nameOf = (path: string): string => path.slice(path.indexOf('/') + 1);
 
 const largerThan =
@@ -130,7 +130,7 @@ interface Kind {
   readonly name: string;
   readonly pattern: RegExp;
   readonly damages: Damages;
-  /** The job also completes if the bad file is only moved away. */
+  /** True if simply removing the damaged file also lets the job complete. */
   readonly isDispensable?: true;
 }
 
@@ -178,7 +178,7 @@ for (const { name, pattern, damages, isDispensable } of KINDS)
         const good = job.read(path);
         job.spoil(path, damage);
         await assertRefused(job.start(index === 0 ? 2 : 1), 'E_RECORD', nameOf(path));
-        // Each remedy is tried once, because it leaves the same behind whatever the damage was.
+        // Try each repair only once, because its result does not depend on the kind of damage.
         if (index > 1) return;
         if (index === 1 && isDispensable === true) files.removeNow(path);
         else files.put(path, good);

@@ -1,4 +1,8 @@
-/** The queue of a submission, with a simulated batch system that answers late, wrongly or not at all. */
+/**
+ * Tests how `submit` maintains its batch jobs, against a simulated batch system that answers late,
+ * incorrectly or not at all. Each batch job holds a ticket, a stored permission to work that can be
+ * revoked (made `void`).
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MISSING_MS } from '../../src/jobs/batch/rules/queue-plan.ts';
@@ -9,10 +13,10 @@ import { BatchWorld, CALM, WORK_MS, type Weather } from './batch-world.ts';
 const SEEDS = isLong ? 1_000 : 8;
 const COMMANDS = 16;
 const NODES_MAX = 5;
-/** Every batch job of the queue starts within this time, and has noticed a void ticket. */
+/** Long enough for every queued batch job to start, and to notice if its ticket is revoked. */
 const SETTLE_MS = 5 * WORK_MS;
 
-/** Each wrong answer is corrected before a missing batch job counts as gone. */
+/** Brief faults: each wrong answer is corrected before a missing batch job is considered gone. */
 const BRIEF: Weather = { ...CALM, failing: 0.15, lateMs: 2_000, emptying: 0.1, emptyMs: 3_000 };
 const WILD: Weather = {
   failing: 0.3,
@@ -37,7 +41,7 @@ const forSeeds = async (
 const submitLine = (batch: BatchWorld, killedAfterMs?: number): Promise<void> =>
   batch.command({ atLeast: batch.wanted.nodes, isTyped: true }, killedAfterMs);
 
-/** Changes the job as a user does, and runs that command. */
+/** Simulates a random user command: pause, resume, or submit with the same or new options. */
 const steer = (batch: BatchWorld, killedAfterMs?: number): Promise<void> => {
   const kind = batch.between(0, 5);
   if (kind === 0) batch.isPaused = true;
@@ -52,7 +56,10 @@ const withValidTickets = (batch: BatchWorld): number => {
   return [...batch.jobs.values()].filter(({ ticket }) => !voidTickets.has(ticket)).length;
 };
 
-/** Once the answers are true again, one command gives the job its nodes, and its end takes them all. */
+/**
+ * Stops the faults. Asserts that one command restores the requested nodes, and that ending the job
+ * releases them all.
+ */
 const assertRecovers = async (batch: BatchWorld, world: SimulatedWorld): Promise<void> => {
   batch.weather = CALM;
   batch.isDown = batch.isPaused = false;
@@ -68,7 +75,8 @@ const assertRecovers = async (batch: BatchWorld, world: SimulatedWorld): Promise
     [...batch.jobs.values()].filter(({ state }) => state !== 'running').map(({ id }) => id);
   const waited = new Set(waiting());
   await batch.command({});
-  // A batch job that requeues itself at this moment escapes the command, and ends when it starts.
+  // A batch job that is requeuing itself just now escapes cancellation, and exits when it next
+  // starts.
   const uncancelled = waiting().filter((id) => waited.has(id));
   assert.deepEqual(uncancelled, []);
   await world.sleep(SETTLE_MS);
@@ -97,7 +105,8 @@ test('brief scheduler errors never leave more batch jobs queued than requested, 
     batch.weather = BRIEF;
     batch.check = () => {
       const { voidTickets } = batch;
-      // If a cancellation fails and the next answer is empty, no command sees that batch job.
+      // Exclude revoked batch jobs whose cancellation was attempted: if it fails and the next
+      // listing is empty, no command can see them.
       const staying = [...batch.jobs.values()].filter(
         ({ id, state, ticket }) =>
           !voidTickets.has(ticket) || (state === 'waiting' && !batch.cancelled.has(id)),
@@ -113,7 +122,7 @@ test('brief scheduler errors never leave more batch jobs queued than requested, 
 
 test('no node is lost when the scheduler is down for a minute or a resume races with a departing master', () =>
   forSeeds(SEEDS, async (batch, world) => {
-    // Any command would make up for a lost node, so the nodes are counted before the next one.
+    // Any command would replace a lost node, so count the nodes before running the next one.
     const hasAllNodes = async (): Promise<void> => {
       await world.sleep(15_000);
       await world.until(() => withValidTickets(batch) === batch.wanted.nodes, 10_000, 'all nodes');
@@ -183,7 +192,8 @@ for (const [name, weather] of Object.entries({
       batch.weather = weather;
       await submitLine(batch);
       await world.sleep(10 * WORK_MS);
-      // The command may repeat two submissions, and each batch job tries three rounds of three.
+      // The command may retry two submissions, and each batch job makes up to three rounds of three
+      // attempts.
       const { nodes } = batch.wanted;
       assert.ok(batch.submissions <= 2 * nodes + 2 + 9 * batch.starts, `${batch.submissions}`);
       await assertRecovers(batch, world);

@@ -1,6 +1,7 @@
 /**
- * A simulated batch system that answers late, wrongly or not at all, and the processes that use it: the
- * commands of a user and the batch jobs. They share a simulated directory, and run in virtual time.
+ * Simulates a batch system that answers late, incorrectly or not at all, along with the user
+ * commands and batch jobs that use it. They share a simulated directory, and run in virtual time.
+ * Each batch job holds a ticket, a stored permission to work that can be revoked (made `void`).
  */
 import assert from 'node:assert/strict';
 import type {
@@ -26,15 +27,20 @@ import type {
 } from '../../src/testing/sim/index.ts';
 
 export interface Weather {
-  /** The share of requests that fail. Half of them take effect, up to `lateMs` after the failure. */
+  /**
+   * The fraction of requests that report failure. Half of them still take effect, up to `lateMs`
+   * later.
+   */
   readonly failing: number;
   readonly lateMs: number;
-  /** The share of submissions that get an id, and are forgotten. */
+  /** The fraction of submissions that receive an ID but never enter the queue. */
   readonly forgetting: number;
-  /** The share of questions that begin a time of `emptyMs` in which all answers are empty. */
+  /**
+   * The fraction of queue queries that start a period of `emptyMs` in which all listings are empty.
+   */
   readonly emptying: number;
   readonly emptyMs: number;
-  /** No submission arrives or is answered, but other requests are. */
+  /** If true, all submissions are lost without an answer, while other requests still work. */
   readonly isDeaf?: boolean;
 }
 
@@ -51,9 +57,9 @@ interface Job {
 }
 
 export const WORK_MS = 120_000;
-/** The time that a master has for its replacement before the batch system kills it. */
+/** The time that a master has to arrange its replacement before the batch system kills it. */
 const GRACE_MS = 90_000;
-/** Far more than any test allows. It ends a run that would not end by itself. */
+/** Stops a runaway submission loop. It is far above the number that any test allows. */
 const SUBMISSIONS_MAX = 1_000;
 const POLL_MS = 15_000;
 
@@ -61,11 +67,11 @@ const unanswered = (): FlockstepError => new FlockstepError('E_BATCH', 'no answe
 
 export class BatchWorld {
   readonly jobs = new Map<string, Job>();
-  /** The ids that a cancellation has named, whatever came of it. */
+  /** The IDs of batch jobs whose cancellation was attempted, successfully or not. */
   readonly cancelled = new Set<string>();
   weather = CALM;
   isDown = false;
-  /** The most batch jobs that the queue takes, running ones included. */
+  /** The maximum number of batch jobs in the queue, including running ones. */
   jobsMax = Infinity;
   deniesNodes = false;
   startsAtOnce = false;
@@ -73,7 +79,7 @@ export class BatchWorld {
   onSubmit: () => void = () => undefined;
   isPaused = false;
   isClosed = false;
-  /** Calls of the batch system's `submit`, whatever came of them. */
+  /** The number of attempted submissions, successful or not. */
   submissions = 0;
   starts = 0;
   /** Called when the queue has grown, and when a batch job begins to work. */
@@ -100,7 +106,7 @@ export class BatchWorld {
     return min + this.world.random.below(max - min + 1);
   }
 
-  /** The tickets that are void, as the file server has them. */
+  /** The revoked tickets, read directly from the simulated file server. */
   get voidTickets(): Set<number> {
     const names = this.world.files.pristineNames('shared/batch-jobs') ?? [];
     return new Set(names.filter((name) => name.endsWith('.void')).map((name) => parseInt(name)));
@@ -127,7 +133,9 @@ export class BatchWorld {
     void this.world.sleep(ms).then(() => this.guarded(action));
   }
 
-  /** One request, with its delays in both directions. */
+  /**
+   * Simulates one request to the batch system, with random failures and delays in both directions.
+   */
   private async request<T>({ clock }: SimulatedPorts, effect: () => T): Promise<T> {
     await clock.sleep(this.between(5, 400));
     if (this.isDown) throw unanswered();
@@ -167,7 +175,7 @@ export class BatchWorld {
     this.jobs.delete(id);
   }
 
-  /** As after a node failure, or on request. */
+  /** Requeues a running batch job, as the batch system does after a node failure or on request. */
   requeue(id: string): void {
     const job = this.jobs.get(id);
     if (job?.state !== 'running') return;
@@ -179,7 +187,7 @@ export class BatchWorld {
 
   private listing(): BatchJob[] {
     const { now } = this.world;
-    // A short time of empty answers is followed by a true one.
+    // Space out the periods of empty listings, so that correct listings follow each one.
     if (now > this.lastEmptyMs + 4 * this.weather.emptyMs && this.chance(this.weather.emptying)) {
       this.lastEmptyMs = now;
       this.emptyUntilMs = now + this.weather.emptyMs;
@@ -249,7 +257,10 @@ export class BatchWorld {
     return this.world.createMaster({ client: this.between(0, this.world.clients.length - 1) });
   }
 
-  /** A command of the user, or root's request for nodes. It may be killed on its way. */
+  /**
+   * Simulates a user command or root's request for nodes, optionally killing it after
+   * `killedAfterMs`.
+   */
   command(options: ReconcileOptions, killedAfterMs?: number): Promise<void> {
     const process = this.newProcess();
     if (killedAfterMs !== undefined) this.later(killedAfterMs, () => process.kill());

@@ -1,6 +1,7 @@
 /**
- * Workers do not wait for the control plane, and few items spread evenly: four hosts in virtual time,
- * with default deadlines. cluster.ts checks that nothing is published without a valid proof.
+ * Tests that coordination between masters does not leave workers idle, and that a small number of
+ * items is distributed evenly. Simulates four hosts in virtual time, with default timeouts.
+ * cluster.ts checks that nothing is published without a valid proof.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -23,7 +24,7 @@ const SEEDS = isLong ? [1, 2, 3, 4, 5, 6] : [1];
 
 interface Plan {
   readonly items: number;
-  /** By rank. */
+  /** The number of workers of each master, by rank. */
   readonly workers: readonly number[];
   readonly options?: Partial<MasterOptions>;
   readonly execution?: () => SimulatedExecution;
@@ -64,12 +65,12 @@ class Job {
     await this.world.sleep(ms);
   }
 
-  /** Stops a master for good; it keeps its locks. */
+  /** Pauses a master indefinitely, without releasing its locks. */
   silence(rank: number): void {
     this.masters[rank]?.master.pause(FOR_EVER_MS);
   }
 
-  /** Until the lock's proof has timed out on rank 0. */
+  /** Waits until a lock proof has timed out on rank 0. */
   async suspended(): Promise<void> {
     const hasFailed = (): boolean =>
       eventsOf(this.masters[0], 'renewed').some(({ verified }) => !verified);
@@ -96,7 +97,7 @@ const run = (seed: number, plan: Plan, body: (job: Job) => Promise<void>): Promi
 const each = (workers: number): number[] => Array.from({ length: HOSTS }, () => workers);
 const RENEWING = { renewIntervalMs: 10_000 };
 
-/** The rank of a master other than root, as soon as one holds the lock of a shard. */
+/** Waits until a master other than root holds a shard's lock, and returns its rank. */
 const lockHolder = async ({ world, masters }: Job): Promise<number> => {
   const [epoch] = world.files.pristineNames('shared/epochs') ?? [];
   const folder = `shared/epochs/${epoch}/locks`;
@@ -163,7 +164,7 @@ test('P-195: a few long items start immediately and are spread evenly across mas
 });
 
 test('P-135: a master releases its queued leases when a joiner has nothing to claim', () => {
-  // The first commands are short, so the only master claims all that are left.
+  // The first commands are short, so the only master claims all remaining items in advance.
   const durationsMs = [2_000, 2_000, 2_000, 2_000];
   const execution = (): SimulatedExecution => ({ durationMs: durationsMs.shift() ?? 3_900 });
   return run(1, { items: 12, workers: [4], execution }, async (job) => {

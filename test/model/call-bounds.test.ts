@@ -1,8 +1,10 @@
 /**
- * Masters that call each other through sessions of 16 slots, with lost mail, cancelled calls and
- * crashes: what lies in mailboxes, what is kept, and journals, judged at the bound after every change.
+ * Tests that remote calls use bounded resources. Masters call each other through sessions of 16
+ * slots, with lost messages, cancelled calls and crashes. Mailboxes, cached replies and journals
+ * are checked against their bounds after every change.
  *
- * By default each master calls a few others; FLOCKSTEP_TEST_LONG=1 lets each of 64 call all others.
+ * By default, each master calls a few others. With FLOCKSTEP_TEST_LONG=1, each of 64 masters calls
+ * all the others.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -30,10 +32,10 @@ const SLOTS = 16;
 const KEPT_BYTES = 512;
 const REQUEST_BYTES = 2_048;
 const EPOCH = 'b0'.repeat(32);
-/** What a reply file has beside its body. */
+/** The allowance for everything in a reply file other than its body. */
 const ENVELOPE_BYTES = 1_024;
 
-/** A whole body of exactly the size that is kept. */
+/** `FILLING` pads this reply body to exactly the largest size that is cached. */
 const EMPTY_BODY = {
   status: 0,
   results: [{ step: 'fill', status: 0, result: { text: '' }, text: '' }],
@@ -48,12 +50,15 @@ const endpointOf = (rank: number): string => `rank-${rank}`;
 interface Plan {
   readonly seed: string;
   readonly peersOf: (rank: number) => readonly number[];
-  /** Calls of each lane; a session has a lane for each of its slots, and two that wait. */
+  /**
+   * The number of calls that each concurrent loop (lane) makes. A session has one lane per slot,
+   * plus two that must wait for a slot.
+   */
   readonly rounds: number;
   readonly crashes: number;
 }
 
-/** One life of a master: its replier, its requesters, and what they have come to. */
+/** One master process, with its callee (`replier`) and callers (`requesters`). */
 interface Running {
   readonly master: SimulatedMaster;
   readonly replier: Replier;
@@ -84,7 +89,7 @@ class Cluster {
     this.office = new Office(bounds, (kind) => this.isLossy && world.random.chance(chances[kind]));
   }
 
-  /** Resolves when all calls of this life are settled, or with its end. */
+  /** Starts a master. Resolves when all its calls have settled, or when it dies. */
   start(rank: number, rounds: number): Promise<unknown> {
     const master = this.world.createMaster({ client: 0 });
     const endpoint = endpointOf(rank);
@@ -185,7 +190,7 @@ class Cluster {
     await Promise.all(Array.from({ length: SLOTS + 2 }, lane));
   }
 
-  /** Everything that a replier keeps, held against what it may keep. */
+  /** Asserts that each callee's state is within its bounds. */
   check(): void {
     for (const [rank, { replier, journal, master }] of this.running) {
       const table = replier.current?.state.table;
@@ -193,7 +198,7 @@ class Cluster {
       const recount = cachedBytesOf(table.sessions.values());
       assert.equal(table.cachedBytes, recount, 'the counter equals a recount');
       const callers = this.callersOf(rank).length;
-      // A life of a caller may stand beside its next one.
+      // After a caller restarts, its old and new records may coexist.
       assert.ok(table.clients.size <= 2 * callers, `${table.clients.size} clients`);
       assert.ok(table.sessions.size <= 2 * callers, `${table.sessions.size} sessions`);
       assert.ok(recount <= table.sessions.size * SLOTS * KEPT_BYTES, `${recount} bytes kept`);
@@ -203,7 +208,8 @@ class Cluster {
         0,
       );
       assert.ok(records <= Math.min(REPLIER_SETTINGS.slotBudget, table.sessions.size * SLOTS));
-      // A record of a slot is below a kilobyte here, and a group is one line for each slot at most.
+      // A slot record is under a kilobyte here, and a group commit writes at most one line per
+      // slot.
       const group = 2_048 * records + 65_536;
       const bound = compactionBound(1_024 * records + 65_536) + group;
       assert.ok(journal.bytes <= bound, `${journal.bytes} bytes of journal`);
@@ -238,7 +244,7 @@ const runPlan = (plan: Plan): Promise<Cluster> =>
       for (const exit of await Promise.all(lives))
         assert.notEqual((exit as { kind: string }).kind, 'threw', JSON.stringify(exit));
       cluster.check();
-      // Nobody asks any more: leases run out, and nothing is left of anything.
+      // Once the calls stop and the leases expire, no state may remain.
       for (const { requesters } of cluster.running.values())
         for (const requester of requesters) void requester.close();
       cluster.isLossy = false;
@@ -277,7 +283,7 @@ test(`${MASTERS} masters, ${SLOTS} slots: mailboxes, memory use and journals sta
   const cluster = await runPlan(plan);
   context.diagnostic(tell(cluster));
   const { peaks, losses } = cluster.office;
-  // The bound is reached: it is no larger than it has to be.
+  // The bounds are reached, which shows that they are tight.
   assert.equal(peaks.call, SLOTS);
   assert.equal(peaks.reply, SLOTS);
   assert.ok(cluster.keptPeak >= 1, `${cluster.keptPeak} of what may be kept`);

@@ -1,6 +1,7 @@
 /**
- * Whole masters under seeded faults: delays, negative entries, torn and stale reads, lost replies,
- * lost nudges, kills, host crashes. FLOCKSTEP_SEEDS sets how many seeds; the long form has 1000.
+ * Simulates complete masters under seeded faults: delays, negative cache entries, torn and stale
+ * reads, lost replies, lost wake-up notifications, kills and host crashes. FLOCKSTEP_SEEDS sets the
+ * number of seeds, which is 1000 with FLOCKSTEP_TEST_LONG=1.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -26,7 +27,7 @@ import { outcomesOf } from '../support/simulated.ts';
 const SEEDS = amount('FLOCKSTEP_SEEDS', 6, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const DEPTH = 4;
-/** Texts of length 1..5 that begin with 1. */
+/** The items are the binary strings of length 1 to 5 that start with 1. */
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 
 const recorded = (executions: Execution[]): SimulatedCommand => {
@@ -46,8 +47,9 @@ const assertDone = (outcomes: readonly MasterOutcome[]): void => {
 };
 
 /**
- * The one refusal that such a world may honestly meet: names and rewrites reach a client so late
- * that no way of reading was current under the lock. Then nothing may have become visible.
+ * Detects the only legitimate rejection of the file system under these faults: both new names and
+ * rewrites reach a client so late that it cannot read current data under the lock. In that case,
+ * asserts that no result was published.
  */
 const refusedAsStale = (outcomes: readonly MasterOutcome[], world: SimulatedWorld): boolean => {
   const stale = outcomes.filter((outcome) => outcome.exitCode === 65);
@@ -58,11 +60,11 @@ const refusedAsStale = (outcomes: readonly MasterOutcome[], world: SimulatedWorl
   return true;
 };
 
-/** The proof of a later view may honestly meet the same. */
+/** Detects the same rejection in the proof of a later view, where it is also legitimate. */
 const isStale = (error: MasterOutcome['error']): boolean =>
   /current under/.test(error?.message ?? '');
 
-/** Killed before the masters had met. */
+/** Detects the error that results when a master is killed before the first view forms. */
 const hasNotMet = (error: MasterOutcome['error']): boolean => error?.code === 'E_RENDEZVOUS';
 
 const planOf = (seed: number) => {

@@ -1,6 +1,8 @@
 /**
- * Whole masters on clients that show a register in place, or a fresh name, late: the carrier is chosen by
- * what was measured (P-15 to P-18), and generations are as quick as the better way.
+ * Tests how masters choose the write mode (`carrier`) of their registers, the files in which they
+ * publish their state. A register is either rewritten in place or written under a fresh name, and
+ * the simulated clients are slow to show one or the other. The mode must be chosen by measurement
+ * (P-15 to P-18), and lock proofs must run at the speed of the faster mode.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -28,13 +30,13 @@ const lateIn = (ways: Partial<FaultPlan['visibility']>): Partial<FaultPlan> => (
 });
 
 interface Seen {
-  /** Of each master, at the end of the command. */
+  /** The contents of each master's register when the command finishes. */
   readonly frames: readonly Frame[];
-  /** Of the renewals, as root had it. */
+  /** The duration of each renewal, as measured by root. */
   readonly elapsedMs: readonly number[];
 }
 
-/** A job whose one command takes a while, with renewals meanwhile; looked at from a client of its own. */
+/** Runs a job whose only command spans several renewals, and observes it from a separate client. */
 const runJob = async (
   faults: Partial<FaultPlan>,
   plan: {
@@ -94,7 +96,10 @@ const runJob = async (
   });
 
 const usesOf = ({ frames }: Seen): string[] => frames.map(({ carrier }) => carrier.uses);
-/** Without the first: it may have begun while nobody had compared long enough. */
+/**
+ * Returns the shortest renewal time. Skips the first renewal, which may start before the write
+ * modes have been compared.
+ */
 const settled = ({ elapsedMs }: Seen): number => Math.min(...elapsedMs.slice(1));
 
 test('masters switch to the fresh-name write mode when in-place rewrites become visible late', async () => {
@@ -104,7 +109,7 @@ test('masters switch to the fresh-name write mode when in-place rewrites become 
     assert.deepEqual(usesOf(seen), ['fresh-name', 'fresh-name']);
     assert.ok(seen.elapsedMs.length >= 4 && settled(seen) < 1_000, `${seen.elapsedMs.join()} ms`);
   }
-  // Sixteen exchanges, each of which waits a second for each of its words, do not fit the deadline.
+  // A proof has sixteen exchanges, so it times out if each message takes a second to appear.
   await assert.rejects(runJob(faults, { carrier: 'in-place' }), /timed out waiting for/);
 });
 
@@ -158,7 +163,7 @@ for (const isQuick of [false, true])
     await simulate({ seed: 31, clients: 2, synthetic: false }, async (world) => {
       world.files.put('input/only', Buffer.from('the only item'));
       const shown: unknown[] = [];
-      /** Looks at a master's own register just before anybody can know of it. */
+      /** Inspects a master's register just before the master announces itself to the others. */
       const spied = ({ directory, clock, incarnation }: MasterPorts): SharedDirectory =>
         overriding(directory, {
           keepsOwnTime: () => false,

@@ -1,4 +1,4 @@
-/** Whole masters in the simulated world: what several tests share. */
+/** Shared helpers for tests that run complete masters in the simulation. */
 import assert from 'node:assert/strict';
 import type { MasterOutcome, MasterEvent } from '../../src/coordinator/members/events.ts';
 import { MASTER_DEFAULTS, type MasterOptions } from '../../src/runner/master/options.ts';
@@ -49,7 +49,9 @@ export const startMaster = (
     command: SimulatedCommand;
     options: Partial<MasterOptions>;
     workers?: number;
-    /** What the master gets instead of its ports. */
+    /**
+     * Wraps or replaces the master's ports (its interfaces to files, locks, the clock and workers).
+     */
     around?: (ports: MasterPorts) => MasterPorts;
   },
 ): Started => {
@@ -104,7 +106,10 @@ export const outcomeOf = (exit: MasterExit<MasterOutcome>): MasterOutcome => {
   throw new Error('the master was killed');
 };
 
-/** A binary tree of inputs: each node leaves two children in {out} until `depth`. */
+/**
+ * Returns a command that generates a binary tree of inputs: each node writes two children to {out},
+ * down to `depth`.
+ */
 export const treeCommand =
   (depth: number): SimulatedCommand =>
   (input) => {
@@ -122,7 +127,10 @@ export interface Execution {
   readonly token: number;
 }
 
-/** `executions` are the starts of commands in the order of virtual time. */
+/**
+ * Asserts that each execution of an item has a higher token than the last. `executions` must be in
+ * start order.
+ */
 export const assertTokensGrow = (executions: readonly Execution[]): void => {
   const last = new Map<string, number>();
   for (const { item, token } of executions) {

@@ -1,4 +1,4 @@
-/** The coordinator runs whole members without the job runner. */
+/** Tests that the coordinator (membership and lock proofs) works without the job runner. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterLifecycle } from '../../src/coordinator/lifecycle/lifecycle.ts';
@@ -20,7 +20,10 @@ const unused = (): never => assert.fail('work that never ends is not asked for t
 const ignore = (): void => undefined;
 const done = (): Promise<void> => Promise.resolve();
 
-/** Work that never ends, and records what it is told. */
+/**
+ * Creates a stub workload that never finishes, and records the coordinator's instructions in
+ * `calls`.
+ */
 const endlessWork = (calls: string[]): MemberWork => ({
   isSettled: true,
   apply: ({ kind }) => void calls.push(kind),

@@ -1,4 +1,7 @@
-/** Counts the calls on files that a simulated master makes, by kind. */
+/**
+ * Counts the file operations of a simulated master, by kind. Operations on registers, the files in
+ * which masters publish their state, are counted separately.
+ */
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
 
@@ -18,7 +21,10 @@ export const noCounts = (): Counts => ({
   changes: 0,
 });
 
-/** Passes everything through. `note` gets each call's name and path; a register's write is `write`. */
+/**
+ * Wraps a directory so that `note` receives the name and path of each call. A register write is
+ * named `write`.
+ */
 const observed = (
   inner: SharedDirectory,
   note: (name: string, path: string) => void,
@@ -55,7 +61,7 @@ const kindOf = (name: string, path: string): keyof Counts => {
   return LOOKS.has(name) ? 'looks' : 'changes';
 };
 
-/** Counts while `isOn`. */
+/** Wraps a directory to count its calls while `isOn` returns true. */
 export const counting = (
   inner: SharedDirectory,
   counts: Counts,
@@ -65,7 +71,7 @@ export const counting = (
     if (isOn()) counts[kindOf(name, path)] += 1;
   });
 
-/** Calls by what they are about and what they do, as `ledger readFresh`. */
+/** Call counts, keyed by target and operation, such as `ledger readFresh`. */
 export type Kinds = Map<string, number>;
 
 const subjectOf = (path: string): string => {
@@ -74,7 +80,9 @@ const subjectOf = (path: string): string => {
   return 'other';
 };
 
-/** The directory and the locks of a master, which count into `kinds` while `isOn`. */
+/**
+ * Wraps a master's directory and locks to count their calls in `kinds` while `isOn` returns true.
+ */
 export const byKind = (
   { directory, locks }: Pick<MasterPorts, 'directory' | 'locks'>,
   kinds: Kinds,

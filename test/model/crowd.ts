@@ -1,4 +1,7 @@
-/** Many masters, each on a host of its own: a file call takes 8 ms, the server answers 20 000 requests a second. */
+/**
+ * A fixture that simulates many masters, each on its own host. A file call takes 8 ms, and the
+ * server handles 20 000 requests per second.
+ */
 import assert from 'node:assert/strict';
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -8,7 +11,7 @@ import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 export const SERVER = { latencyMs: { min: 8, max: 8 }, synchronousMs: 8, serverPerMs: 20 };
 
-/** As the command line sets them. */
+/** Master options with the command line's default timing. */
 export const DEFAULTS = {
   command: ['program', '{}'],
   feedback: false,
@@ -84,7 +87,7 @@ export class Crowd {
     return master;
   }
 
-  /** Until each of these has told such an event. */
+  /** Waits until each of these masters has emitted an event of this kind. */
   async reported(masters: readonly Started[], kind: MasterEvent['kind']): Promise<void> {
     const untilMs = this.world.now + WAIT_MS_MAX;
     for (const master of masters)
@@ -94,7 +97,10 @@ export class Crowd {
       }
   }
 
-  /** Whoever was not killed ends well, and each item has its result. */
+  /**
+   * Waits for all masters. Asserts that those not killed exit successfully, and that every item has
+   * a result.
+   */
   async ended(items = this.plan.items): Promise<void> {
     for (const exit of await Promise.all(this.masters.map((master) => master.exit)))
       if (exit.kind !== 'killed')

@@ -1,4 +1,7 @@
-/** What more than 16 masters do otherwise than few, so that not each of them reads what all others write. */
+/**
+ * Tests the behaviour specific to views of more than 16 masters, which avoids having every master
+ * read what all the others write.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SHARDS_MAX } from '../../src/base/records/limits.ts';
@@ -21,7 +24,7 @@ const watching =
   (ports: MasterPorts, client: number): MasterPorts =>
     client === watched ? { ...ports, ...byKind(ports, kinds, () => true) } : ports;
 
-/** A host that does not list the input of this name. */
+/** Hides the input named `hidden` from a master's listing. */
 const blindTo = (ports: MasterPorts, hidden: string): MasterPorts => ({
   ...ports,
   corpus: (epoch) => {
@@ -124,7 +127,7 @@ test('P-175: commands keep starting while the lock is being proved for the next 
     assert.equal(crowd.starts.length, 200);
   }));
 
-/** Reports after each call how many calls on the proof's lock files are unanswered. */
+/** Reports the number of outstanding calls on the proof's lock files whenever one starts. */
 const watchingLocks = (ports: MasterPorts, report: (count: number) => void): MasterPorts => {
   let count = 0;
   const counted = <T>(call: Promise<T>): Promise<T> => {
@@ -160,7 +163,7 @@ test('P-175: a proof queues at most four lock calls at a time so that it does no
     assert.equal(Math.max(...counts), 4);
   }));
 
-/** A host whose first proof of the lock stalls for this long. */
+/** Makes a master's first lock proof stall for `stallMs`. */
 const stallingProof = (ports: MasterPorts, stallMs: number): MasterPorts => {
   const anchor = ports.locks.anchor.bind(ports.locks);
   let stall: Promise<void> | undefined;

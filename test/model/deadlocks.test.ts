@@ -1,11 +1,14 @@
-/** Operations that can never complete fail a simulated test, and slow ones do not. */
+/**
+ * Tests the simulated cluster's deadlock detector: operations that can never complete must fail the
+ * test, while slow ones must not.
+ */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { startCluster, type TestCluster, type TestMember } from '../../src/testing/index.ts';
 
-/** The watch waits for twice the longest timeout, and for 2 s of real time. */
+/** The detector waits for twice the longest of these timeouts, and for 2 s of real time. */
 const options = {
   memberTtlMs: 4_000,
   joinTimeoutMs: 15_000,
@@ -59,10 +62,13 @@ test('a deadlock error lists the locks that each member holds and waits for', as
 
 type Delay = (cluster: TestCluster, other: TestMember) => Promise<unknown>;
 
-/** Far more virtual time than a machine simulates within the watch's real time. */
+/** Far more virtual time than a machine can simulate during the detector's real-time wait. */
 const LONG_MS = 10_000_000;
 
-/** Ends early by real time, through a timer that Node does not list. */
+/**
+ * Limits a wait to `REAL_MS` of real time, using a timer that Node does not list as an active
+ * resource.
+ */
 const atMost = (waited: Promise<unknown>): Promise<unknown> =>
   Promise.race([waited.catch(() => undefined), setTimeout(REAL_MS, null, { ref: false })]);
 

@@ -1,6 +1,7 @@
 /**
- * P-320, P-321: a group gets its ledger with its first item. In the sweeps, a fault strikes before
- * each change of a file by which a member opens the ledger. The short form takes a sample of them.
+ * Tests that a group creates its ledger only when it gets its first item (P-320, P-321). The sweeps
+ * inject a fault before each file change that a member makes while opening the ledger. Without
+ * FLOCKSTEP_TEST_LONG=1, they try only a sample of those changes.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -156,11 +157,14 @@ test('P-321: a ledger opened in one view is not considered open in earlier views
 
 interface Fault {
   readonly strike: (victim: TestMember, cluster: TestCluster) => void;
-  /** The survivor publishes its item before the victim can wake. */
+  /** If true, the survivor publishes its item before the victim wakes up. */
   readonly isOvertaken?: boolean;
 }
 
-/** The victim does not see the view that drops it, so it goes on opening the ledger when it wakes. */
+/**
+ * Stalls the victim and hides the view that drops it, so that it continues to open the ledger when
+ * it wakes up.
+ */
 const stall: Fault['strike'] = (victim, { world, members }) => {
   const { directory } = world?.masters[members.indexOf(victim)]?.ports ?? assert.fail();
   const list = directory.listFresh.bind(directory);
@@ -178,7 +182,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   'is stalled and overtaken': { strike: stall, isOvertaken: true },
 };
 
-/** Resolves to false if the member has published its item before that many changes. */
+/**
+ * Injects the fault before file change number `point`. Resolves to false if the member publishes
+ * its item with fewer changes.
+ */
 const strikeAt = async (
   { strike, isOvertaken }: Fault,
   rank: number,

@@ -1,9 +1,10 @@
 /**
- * What an execution of `explore` costs in calls on shared files. The executor walks an endless binary
- * tree. Each execution keeps two children, and may add children that cover nothing new.
+ * Counts the shared file operations per execution of `explore`. The executor walks an infinite
+ * binary tree. Each execution produces two children that are kept, and optionally some with no new
+ * coverage.
  *
- * The count leaves out the start, when a master's own shards still run out of items and it reads
- * those of the others.
+ * The count excludes startup, when a master still runs out of items in its own shards and reads
+ * those of other masters.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -19,7 +20,7 @@ import { isLong } from '../support/long.ts';
 import { outcomeOf, startMaster } from './cluster.ts';
 import { byKind, type Kinds } from './counting.ts';
 
-/** Executions, times the number of masters. */
+/** The range of executions to count, per master. */
 const COUNTED = { from: 32, until: isLong ? 96 : 44 };
 const EXPLORE: ExploreOptions = {
   engine: 'command',
@@ -32,7 +33,10 @@ const EXPLORE: ExploreOptions = {
   stopsOnFinding: false,
 };
 
-/** The path of a file is its content, and its first number is its only feature. */
+/**
+ * Creates a fake measured file. Its path equals its content, and its leading number is its only
+ * coverage feature.
+ */
 const fileOf = (text: string, index: number): MeasuredFile => ({
   name: text,
   path: text,
@@ -57,7 +61,7 @@ const childrenPort = (nodes: ReadonlyMap<string, number>, discarded: number): Ch
   close: async () => {},
 });
 
-/** Calls for each execution, by kind. */
+/** Returns the mean number of file operations per execution, by kind. */
 const costOf = (size: number, discarded: number): Promise<Kinds> =>
   simulate({ seed: 7, clients: size }, async (world) => {
     world.files.put('input/seed', Buffer.from('0'));
@@ -120,10 +124,11 @@ test('file operations per execution do not depend on discarded children and grow
     t.diagnostic([...kinds].map(([kind, count]) => `${kind} ${count.toFixed(1)}`).join(', '));
   assert.ok(totalOf(discarding) <= 1.15 * totalOf(two), 'discarded children cost calls');
   assert.ok(totalOf(eight) <= 1.5 * totalOf(two), 'the calls grow by more than half');
-  // An execution writes one entry of the coverage log, which is all that is read outside the ledger.
+  // Each execution writes one coverage log entry, and these entries account for all reads in the
+  // `other` category.
   const entryReads = eight.get('other readFresh') ?? 0;
   assert.ok(entryReads > 6 && entryReads < 12, 'each master must read an entry once');
-  // A read by each of the six added masters would add 6.
+  // If each of the six additional masters needed one more read, the difference would be 6.
   const ledgerReads = (kinds: Kinds): number => kinds.get('ledger readFresh') ?? NaN;
   assert.ok(ledgerReads(eight) - ledgerReads(two) < 4.5, 'each added master costs a further read');
 });

@@ -1,7 +1,7 @@
 /**
- * Simulated explorations that begin with many seeds. The content of a seed is its name, and says
- * what the coverage build does on it: `new-N` reaches edge N, `crash` crashes, and the others reach
- * edge 0. The executor writes no children.
+ * Tests simulated explorations that start with many seeds. A seed's content is its name, which
+ * determines the behaviour of the coverage build: `new-N` reaches edge N, `crash` crashes, and the
+ * others reach edge 0. The executor writes no children.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -28,7 +28,7 @@ const EXPLORE: ExploreOptions = {
   stopsOnFinding: false,
 };
 const NEW = ['new-1', 'new-2', 'new-3'];
-/** It is the longest, and so is measured last. */
+/** This seed is the longest, so it is measured last. */
 const CRASH = 'crash-with-a-long-name';
 
 const fileOf = (name: string, isInput = false): MeasuredFile => ({
@@ -41,16 +41,16 @@ const fileOf = (name: string, isInput = false): MeasuredFile => ({
 });
 
 class Campaign {
-  /** The seeds that the log holds for the fuzzers. */
+  /** The number of seeds that the coverage log exports to fuzzers. */
   exported = 0;
   readonly executed: { name: string; atMs: number; crashes: number }[] = [];
-  /** The seeds of all batches that have ended. */
+  /** The seeds of all completed measurement batches. */
   readonly measured: string[] = [];
   readonly seeds: readonly string[];
   /** The time that the coverage build takes for one seed on this client. */
   measureMs = (_client: number): number => 5;
   executionMs = 5;
-  /** The further time that the creation of this shared file takes. */
+  /** The extra time that creating the given shared file takes. */
   writeMs = (_path: string): number => 0;
   readonly #world: SimulatedWorld;
 
@@ -127,7 +127,8 @@ class Campaign {
       assert.deepEqual([summary?.done, summary?.campaign?.crashes], [this.seeds.length, 1]);
     }
     assert.deepEqual(new Set(this.executed.map(({ name }) => name)), new Set(this.seeds));
-    // A master may have kept a dull seed before another has measured a new one.
+    // Allow one redundant seed, which a master may keep before another master has measured a seed
+    // with new coverage.
     assert.ok([0, 1].includes(this.exported - NEW.length), 'fuzzers get redundant seeds');
   }
 }

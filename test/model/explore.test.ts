@@ -1,6 +1,6 @@
 /**
- * Simulated explorations of a binary tree, in which each node is an edge. The executor never writes
- * the same content twice, so a second attempt cannot make up for a child that was lost.
+ * Tests simulated explorations of a binary tree, in which each node represents one coverage edge.
+ * The executor never writes the same content twice, so a retry cannot mask the loss of a child.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -38,7 +38,10 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 
 interface Plan {
   readonly options: Partial<MasterOptions>;
-  /** Runs in place of the link of each entry that keeps files. */
+  /**
+   * Intercepts the creation of each coverage log entry that keeps files. `link` performs the real
+   * creation.
+   */
   readonly onEntry?: (link: () => Promise<void>, self: Started) => Promise<void>;
   /** The program that cannot start on this master's host. */
   readonly lacks?: 'executor' | 'optimized executor' | 'coverage build' | 'sanitizer build';
@@ -63,7 +66,7 @@ class Campaign {
   /** The node of each execution, in order. */
   readonly executed: number[] = [];
   readonly entries: CoverageEntry[] = [];
-  /** The content of each run of the sanitizer build. */
+  /** The input of each run of the sanitizer build. */
   readonly sanitized: string[] = [];
   readonly #world: SimulatedWorld;
   readonly #nodes: number;
@@ -107,7 +110,7 @@ class Campaign {
     return { durationMs: this.#durationMs };
   }
 
-  /** The path of a child is its content. */
+  /** Creates a fake that collects and measures children. Each child's path equals its content. */
   #childrenPort(lacks: Plan['lacks']): ChildrenPort {
     const refusal = { failed: `the ${lacks} cannot be started`, isOfHost: true } as const;
     const aborted = deferred();
@@ -199,7 +202,10 @@ class Campaign {
   }
 }
 
-/** Calls `strike` in place of the link of the `nth` entry. */
+/**
+ * Returns an `onEntry` hook that passes the `nth` log entry to `strike`, and creates the others
+ * normally.
+ */
 const at = (nth: number, strike: NonNullable<Plan['onEntry']>): NonNullable<Plan['onEntry']> => {
   let count = 0;
   return (link, self) => (++count === nth ? strike(link, self) : link());
@@ -264,7 +270,8 @@ test('P-252: if a master stalls after writing a coverage log entry, another mast
 test('P-252: root adds the children that a master had deferred to it before dying', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     await simulate({ seed, clients: 2 }, async (world) => {
-      // With so many nodes waiting, the master defers the children of root's shards.
+      // With this many nodes waiting, the master defers adding the children that belong to root's
+      // shards.
       const campaign = new Campaign(world, 95, 400);
       const onEntry = at(5, async (_link, { master }) => {
         void world.sleep(0).then(() => master.kill());
@@ -298,7 +305,7 @@ for (const lacks of [
   'sanitizer build',
 ] as const)
   test(`a host that cannot start the ${lacks} is reported and causes no input to fail`, async () => {
-    // With long executions, the sound master claims nothing for more than a minute.
+    // With long executions, the healthy master claims nothing for more than a minute.
     const long = lacks === 'executor' ? [[1, 5, 90_000] as const] : [];
     for (const [rank, nodes, durationMs] of [[0, 15, 40] as const, ...long])
       await simulate({ seed: lacks, clients: 2 }, async (world) => {
@@ -475,7 +482,8 @@ for (const { size, most } of [
 ])
   test(`with ${size} masters, a child that reaches a new edge runs before the waiting items`, () =>
     simulate({ seed: 1, clients: size }, async (world) => {
-      // Each rung of a ladder leads to the next, and to children that lead nowhere and rank last.
+      // The nodes form a ladder: each rung leads to the next, and to dead-end children that have
+      // the lowest priority.
       const campaign = new Campaign(world, RUNGS, 200);
       campaign.childrenOf = (node) =>
         node === DULL ? [] : [node + 1, ...Array<number>(12).fill(DULL)];
@@ -484,7 +492,8 @@ for (const { size, most } of [
         campaign.start(rank, { options: { ...options, rank } }),
       );
       await world.until(() => campaign.executed.includes(RUNGS), 60_000, 'the last rung');
-      // A simulated worker takes its next item while the children of its last one are judged.
+      // Allow some extra executions, because a simulated worker takes its next item while the
+      // children of the previous one are being evaluated.
       const { length } = campaign.executed;
       assert.ok(length <= most, `${length} executions`);
       for (const { drain } of masters) drain.abort();

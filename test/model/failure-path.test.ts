@@ -1,4 +1,7 @@
-/** The way out after the lock's proof was lost: bounded, told once, and nothing becomes visible on it. */
+/**
+ * Tests shutdown after a lock proof fails: it must take bounded time, report the failure once, and
+ * publish no results.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
@@ -24,9 +27,12 @@ const options = {
   feedback: false,
   shutdownGraceMs: 1_000,
 };
-/** interval × (1 + jitter) + T + 2.5 s: the others hear of it with a heartbeat, twice. */
+/**
+ * Renewal interval × (1 + jitter) + proof timeout + 2.5 s. The last term covers two heartbeats that
+ * carry the failure to the other masters.
+ */
 const BOUND_MS = 220 + 1_000 + 2_500;
-/** T is 1 s here. */
+/** Longer than the proof timeout, which is 1 s here. */
 const SLOW_EVIDENCE_MS = 1_500;
 
 const locks: LockRule[] = [{ mode: 'always-grant', path: 'epochs/', fromMs: BREAK_MS }];
@@ -67,7 +73,8 @@ const UNREADABLE: readonly (readonly [string, readonly FileOperation[]])[] = [
 ];
 
 for (const [name, operations] of UNREADABLE)
-  // Who can neither read nor write is as good as dead: only --fail-fast ends the others too.
+  // A master that can neither read nor write appears dead to the others, so they exit too only with
+  // --fail-fast.
   test(`after a failed lock proof, every master exits in bounded time even if the directory ${name}`, async () => {
     const faults = { locks, errors: failing(operations, 1) };
     await simulate({ seed: 31, clients: 2, faults }, async (world) => {
@@ -93,7 +100,10 @@ for (const [name, operations] of UNREADABLE)
 
 type CreateOnce = SharedDirectory['createOnce'];
 
-/** Two masters of one job whose directory creates names as `createOnceOf` says; how each has ended, and when. */
+/**
+ * Runs two masters with `createOnce` replaced by the result of `createOnceOf`. Returns each
+ * master's outcome and exit time.
+ */
 const withCreateOnce = (
   world: SimulatedWorld,
   given: typeof options,
@@ -160,7 +170,7 @@ for (const [name, operations] of [
       putInputs(world, 40);
       const masters = startMasters(world, 2, {
         command: () => ({ durationMs: 1_000, stdout: 'x' }),
-        // No renewal comes in between.
+        // Use a long interval, so that no renewal occurs during the test.
         options: { ...options, renewIntervalMs: 60_000 },
       });
       const [root, peer] = await outcomesOf(masters);

@@ -1,7 +1,7 @@
 /**
- * File operations of one host fail for a while, or for good: each kind of file, of root and of a peer.
- * What passes is seen through; else the struck master ends alone, says the errno, and the others complete
- * the job.
+ * Makes one host's file operations fail temporarily or permanently, for each kind of file, on root
+ * and on a peer. The master must survive a temporary failure. After a permanent one, only that
+ * master exits, reporting the errno, and the others complete the job.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,7 +15,7 @@ const MASTERS = 3;
 const EPOCH = 'e'.repeat(64);
 const TTL_MS = 4_000;
 const FROM_MS = 1_500;
-/** Less than a master has patience for. */
+/** The duration of a temporary failure. Masters retry for longer than this. */
 const PASSING_MS = 2_000;
 
 const WRITES: readonly FileOperation[] = [
@@ -34,10 +34,10 @@ interface Kind {
   readonly name: string;
   readonly path: string;
   readonly operations: readonly FileOperation[];
-  /** A master can do its work without them. */
+  /** True if a master can work without these files. */
   readonly isDispensable?: true;
   readonly isMomentary?: true;
-  /** Root alone writes them. */
+  /** True if only root writes these files. */
   readonly isOfRoot?: true;
 }
 
@@ -57,7 +57,8 @@ const KINDS: readonly Kind[] = [
     isOfRoot: true,
   },
   { name: 'views', path: 'views', operations: [...WRITES, ...READS], isDispensable: true },
-  // For good, no view with this master can be proved: then all end.
+  // Tested only with temporary failures. A permanent one would stop all masters, because no view
+  // with this master could pass its proof.
   {
     name: 'the lock file',
     path: `epochs/${EPOCH}/cluster`,
@@ -92,7 +93,7 @@ const rulesOf = (
     ...about,
   }));
 
-/** Three masters, one of which leaves in between, so that there is a change of view. */
+/** Runs three masters, one of which leaves partway through to cause a view change. */
 const run = (errors: readonly ErrorRule[], seed: string) =>
   simulate({ seed, clients: MASTERS, faults: { errors } }, async (world) => {
     putInputs(world, ITEMS);
@@ -107,7 +108,7 @@ const run = (errors: readonly ErrorRule[], seed: string) =>
         memberTtlMs: TTL_MS,
         renewIntervalMs: 60_000,
         feedback: false,
-        // Logs are cut and retired meanwhile.
+        // Take frequent snapshots, so that ledger compaction also runs during the failure.
         snapshotEvery: 4,
       },
     });
@@ -127,7 +128,10 @@ const assertPublished = (texts: readonly string[], about: string): void => {
   assert.deepEqual(texts.toSorted(), expected.toSorted(), about);
 };
 
-/** The short form rotates these over the kinds. Each pair has both clients and both effects. */
+/**
+ * Pairs of indexes into `ERRNOS`. Without FLOCKSTEP_TEST_LONG=1, each kind of file gets one pair,
+ * in rotation. Each pair covers both clients and both values of `effect`.
+ */
 const PAIRS_OF_TURNS = [
   [0, 3],
   [1, 2],
@@ -140,7 +144,7 @@ for (const [index, kind] of KINDS.entries())
     for (const [turn, errno] of ERRNOS.entries()) {
       if (!isLong && !PAIRS_OF_TURNS[index % PAIRS_OF_TURNS.length]?.includes(turn)) continue;
       const client = kind.isOfRoot === true ? 0 : (index + turn) % 2;
-      // An operation that took effect, and reports that it did not.
+      // With `after`, the operation takes effect but reports failure.
       const effect = turn % 4 < 2 ? 'before' : 'after';
       const about = `${errno} ${effect} on client ${client}`;
       const untilMs = FROM_MS + PASSING_MS;

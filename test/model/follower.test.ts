@@ -1,4 +1,7 @@
-/** The follower and the listing of results agree with a replay of all transactions. */
+/**
+ * Checks the ledger follower, which reports item changes incrementally, and the result listing
+ * against a full replay of the ledger's transactions.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectColumns } from '../../src/frontends/cli/commands/results-columns.ts';
@@ -59,12 +62,15 @@ const begin = async (seed: number): Promise<JobHistory> => {
   return history;
 };
 
-/** Knows only what a follower has told it. */
+/** Tracks the state of items using only the changes that a follower reports. */
 class Consumer {
   readonly known = new Map<string, object>();
   private readonly history: JobHistory;
   private follower: LedgerFollower;
-  /** The last ending of each ended item. Null after a stored position, from which a change may repeat. */
+  /**
+   * The last completion reported for each finished item. Null after restarting from a stored
+   * position, because changes may then be repeated.
+   */
   private reported: Map<string, string> | null = new Map();
 
   constructor(history: JobHistory) {
@@ -124,7 +130,7 @@ test('a ledger follower sees all finished items at any polling rate, even when r
     );
     const hasty = new Consumer(history);
     for (let step = 0; step < STEPS; step++) {
-      // This one reads while the master writes, and leaves its polls early.
+      // The `hasty` consumer reads while the master is writing, and abandons each poll early.
       await Promise.all([history.step(), world.chance(0.3) && hasty.poll(1 + history.below(3))]);
       if (world.chance(0.1)) history.damageDerived();
       for (const { consumer, restarts } of paces.filter(({ chance }) => world.chance(chance))) {
@@ -140,7 +146,7 @@ test('a ledger follower sees all finished items at any polling rate, even when r
   assert.ok(retired >= 5 * SEEDS, `${retired} segments were retired`);
 });
 
-/** Compares each row with every other. */
+/** Computes the expected rows by brute force, comparing each row with every other. */
 const rowsOfReplay = (history: JobHistory, listsRetained: boolean): ItemResult[] => {
   const all = replayed(history, listsRetained).map((facts) => {
     const { item, state, status, ending } = facts;
@@ -222,7 +228,8 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
   );
   assert.deepEqual(rows, sorted);
   assert.deepEqual(countsOf((await job.ledger()).states), countsOf(history.states));
-  // The samples of a stored listing have empty fields where the rows have none.
+  // Ignore `fields`, which is empty in the samples of a stored listing where it is absent from the
+  // rows.
   const samples = listing.samples().map(({ fields: _, ...row }) => row);
   assert.deepEqual(samples, samplesOf(listing.latest()));
   const isShown = (row: ItemResult): boolean => isWanted(row) && row.current;
@@ -261,7 +268,8 @@ test('a poll reads each new transaction once, and nothing older', async () => {
     const mayRestore = history.states.some(hasRetained);
     await history.step();
     await consumer.check();
-    // Only the endings of the results that a new run restores are older.
+    // The follower rereads old transactions only for the completion records of results that a new
+    // run restores.
     if (mayRestore && history.ledger !== ledger) history.reads.length = 0;
     for (const path of history.reads.splice(0).filter((each) => each.includes('/ledger/'))) {
       assert.ok(/\/\d+\.json$/.test(path) && !seen.has(path), path);

@@ -1,7 +1,7 @@
 /**
- * `gc` in the simulation, against masters that start, stall and die while it runs and stalls. Each
- * command writes one file into {out} when it starts and one when it ends, and makes {out} again if
- * it is gone, so a stage that is removed too early gives a result without its first file.
+ * Simulates `gc`, which may itself stall, while masters start, stall and die. Each command writes
+ * one file to {out} when it starts and another when it ends, recreating {out} if necessary. If `gc`
+ * removes an attempt's staging directory too early, the result therefore lacks its first file.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -34,7 +34,7 @@ interface JoinerPlan {
   readonly client?: number;
   readonly durationMs?: () => number;
   readonly epoch?: string;
-  /** Called before the master creates a view, which waits for it. */
+  /** Called and awaited before the master creates a view. */
   readonly beforeView?: () => Promise<void>;
 }
 
@@ -84,7 +84,10 @@ const stalling =
     };
   };
 
-/** A `gc` that stalls before its first change of a path that matches `part`, until `wake`. */
+/**
+ * Starts a `gc` that stalls before its first change to a path matching `part`, until `wake` is
+ * called.
+ */
 const startStalledGc = async (
   world: SimulatedWorld,
   part: RegExp,
@@ -123,7 +126,7 @@ const assertEnds = async ({ exit }: Started, exitCode: number): Promise<void> =>
   assert.equal(outcome.exitCode, exitCode, outcome.error?.message);
 };
 
-/** Resolves to the exit status, or the code of the refusal. */
+/** Resolves to the exit status of `gc`, or to its error code if it refused to run. */
 const endOf = async ({ exit, unfenced }: StartedGc): Promise<number | string> => {
   const end = await exit;
   assert.deepEqual(unfenced, [], 'stages were removed while their tokens could commit');
@@ -348,7 +351,10 @@ test(
 const ITEMS = 24;
 const LATE = { probability: 0.2, minMs: 0, maxMs: 400 };
 
-/** Random starts, stalls and kills of masters and collections, and then a run that finishes the job. */
+/**
+ * Randomly starts, stalls and kills masters and `gc` processes, then finishes the job with a final
+ * run.
+ */
 const storm = async (world: SimulatedWorld, retires: boolean): Promise<StartedGc[]> => {
   const random = world.random.fork('storm');
   const durationMs = (): number => random.between({ min: 100, max: 5_000 });
@@ -384,7 +390,8 @@ const storm = async (world: SimulatedWorld, retires: boolean): Promise<StartedGc
     acts[random.below(acts.length)]?.();
   }
   const ends = await Promise.all(collections.map(endOf));
-  // A master may write into a stage that is being removed (66). Only a retirement takes a ledger away.
+  // Status 66 occurs if a master writes to a staging directory that is being removed. The error
+  // codes are allowed only if the job may be retired, because nothing else removes a ledger.
   const allowed = [
     0,
     66,

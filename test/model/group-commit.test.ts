@@ -1,4 +1,7 @@
-/** Quick items share their transactions, also those that fail. In virtual time, so the counts are exact. */
+/**
+ * Tests that short items, including failed ones, are batched into shared ledger transactions. Uses
+ * virtual time, so the counts are exact.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -12,7 +15,7 @@ const ITEMS = 600;
 interface Counted {
   readonly transactions: number;
   readonly failed: number;
-  /** Masters that have rested. */
+  /** The number of masters that backed off because their commands were failing. */
   readonly resting: number;
 }
 
@@ -48,7 +51,7 @@ const count = (
     return { transactions, failed: root?.summary?.failed ?? 0, resting: resting.length };
   });
 
-/** On each master the commands fail and succeed in turn. */
+/** Returns a command that alternately succeeds and fails. Each master gets its own. */
 const everyOther = (): SimulatedCommand => {
   let begun = 0;
   return () => ({ stdout: 'said', durationMs: 15, exitStatus: begun++ % 2 });

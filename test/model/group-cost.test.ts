@@ -1,7 +1,8 @@
 /**
- * What collectives and calls cost in file operations, counted in the simulation. Two members are on
- * hosts of their own, and each operation blocks for a millisecond. On NFS a register write is two
- * requests, and a read is two or three; `npm run bench -- --only operations` counts those.
+ * Counts the file operations of collectives and calls in the simulation. Two members run on
+ * separate hosts, and each operation blocks for a millisecond. On NFS, writing a register (a
+ * member's state file) takes two requests, and reading one takes two or three;
+ * `npm run bench -- --only operations` counts those requests.
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -10,7 +11,7 @@ import { startCluster, type TestMember } from '../../src/testing/index.ts';
 import { SimulatedWakeup } from '../../src/testing/sim/wakeup.ts';
 
 const ROUNDS = 100;
-/** By then the members have chosen their carrier. */
+/** Long enough for the members to choose the write mode of their registers. */
 const SETTLE_MS = 20_000;
 
 interface Cost {
@@ -35,7 +36,7 @@ const startPair = async (t: TestContext) => {
 
   /** Each member's operations during `action`, divided by `units`. */
   const costsOf = async (units: number, action: () => Promise<unknown>): Promise<Cost[]> => {
-    // The simulation asks about each file operation whether it fails.
+    // The simulation calls `failure` for every file operation, so spying on it counts them.
     const { mock } = t.mock.method(faults, 'failure');
     await action();
     const operations = mock.calls.map((call) => call.arguments);

@@ -1,10 +1,10 @@
 /**
- * Random programs of collectives, messages and calls, among members that die, stall, join and leave.
- * groups/scenario.ts draws them, groups/run.ts runs them in the simulation, and groups/checker.ts judges
- * what they have seen.
+ * Tests random programs of collectives, messages and calls, among members that die, stall, join and
+ * leave. groups/scenario.ts generates them, groups/run.ts simulates them, and groups/checker.ts
+ * checks the recorded histories.
  *
- * groups/programs has correct programs that run to their end without any fault. None of their operations
- * may fail or wait for ever.
+ * Also runs the correct programs in groups/programs, without faults. None of their operations may
+ * fail or block forever.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -17,13 +17,16 @@ import { runScenario } from './groups/run.ts';
 import { drawScenario } from './groups/scenario.ts';
 import { tagIf } from '../support/tags.ts';
 
-/** Together these reach every case, and expose each mutant that names this file. */
+/**
+ * Together, these seeds reach every case in groups/cases.ts, and catch every mutant (deliberate
+ * bug) that lists this test file.
+ */
 const STORED_SEEDS = [3, 5, 10, 12, 13, 17, 18, 20, 26, 31, 32, 38, 60];
-/** A case that none of this many seeds reaches is taken to be unreachable. */
+/** A case is considered unreachable if this many seeds all miss it. */
 const SEARCHED_SEEDS = 300;
 
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
-/** 0 selects the stored seeds, and each program once. */
+/** The number of seeds to run. 0 runs `STORED_SEEDS`, and each correct program once. */
 const SEED_COUNT = amount('FLOCKSTEP_SEEDS', 0, 1_000);
 const seedsFromFirst = (length: number): number[] => range(length).map((at) => FIRST_SEED + at);
 const SEEDS = SEED_COUNT === 0 ? STORED_SEEDS : seedsFromFirst(SEED_COUNT);
@@ -70,7 +73,8 @@ if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
   test('the random group histories cover every expected case', async (context) => {
     assert.ok('barrier' in counts, 'the histories have been counted');
     const hasFewRefusals = (): boolean => refusedMounts <= triedSeeds.size / 20;
-    // Any change of the product's timing gives a seed another history, which may miss a rare case.
+    // Any timing change in flockstep changes the history that a seed produces, so search for new
+    // seeds if a rare case is missed.
     for (const seed of seedsFromFirst(SEARCHED_SEEDS).filter((each) => !triedSeeds.has(each))) {
       const missing = missingCases();
       if (missing.length === 0 && hasFewRefusals()) break;

@@ -1,4 +1,7 @@
-/** How the outcome of a round gets from root to the members, in memory. */
+/**
+ * Tests how the outcome of a collective gets from root to the other members, in a simulated
+ * cluster.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Bulletins } from '../../src/coordinator/rpc/bulletins.ts';
@@ -6,7 +9,10 @@ import { MemberCallService } from '../../src/coordinator/rpc/index.ts';
 import { startCluster, type TestMember } from '../../src/testing/index.ts';
 import { SimulatedDirectory } from '../../src/testing/sim/directory.ts';
 
-/** Too large for a frame, and too small for a value's file. */
+/**
+ * A value that is too large for a member's register (state file), but too small to get its own
+ * file.
+ */
 const MEDIUM = 'x'.repeat(20_000);
 
 const start = async (t: TestContext, masters: number) => {

@@ -1,4 +1,7 @@
-/** What groups promise to programs in which nobody dies: one situation for each rule, in memory. */
+/**
+ * Tests the guarantees that groups give when no member dies, with one simulated scenario for each
+ * rule.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { Cluster } from '../../src/index.ts';

@@ -1,4 +1,7 @@
-/** P-307: rank 0 reduces large values for all, and each member gets what its own reducer would give. */
+/**
+ * Tests P-307: rank 0 reduces large values on behalf of all members, and each gets the result that
+ * its own reducer would produce.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { Transfer } from '../../src/coordinator/wire/values/transfer.ts';
@@ -118,7 +121,7 @@ for (const fate of ['dies', 'stalls'])
   test(`allreduce completes for the other members if rank 0 ${fate} while reducing`, async (t) => {
     const { cluster } = await start(t);
     const [root] = cluster.members;
-    // Only rank 0 copies a result.
+    // Only rank 0 copies a result, so this hook runs only there.
     t.mock.method(Transfer.prototype, 'copy', (result: unknown) => {
       if (fate === 'dies') root?.kill();
       else root?.pause(3_000);

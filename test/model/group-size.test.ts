@@ -1,10 +1,16 @@
-/** What a member costs as its group grows, and how members find each other's calls. All in memory. */
+/**
+ * Tests how a member's file operations scale with the size of its group, and how members discover
+ * calls addressed to them. Uses a simulated cluster.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
 import { startCluster, type ClusterOptions, type TestMember } from '../../src/testing/index.ts';
 
-/** By then the members have chosen their carrier, and have forgotten their partners. */
+/**
+ * Long enough for the members to choose a write mode, and to stop polling the peers with which they
+ * last exchanged messages.
+ */
 const SETTLE_MS = 8_000;
 
 /** By default each member has a host of its own, and each file call takes half a millisecond. */
@@ -28,10 +34,10 @@ const start = async (t: TestContext, masters: number, more: Partial<ClusterOptio
       await Promise.all([world.send((world.rank + 1) % masters, 0, 0), world.receive({ from })]);
     });
 
-  /** The file calls of each client for one `action`, as the mean of `times`. */
+  /** Returns each client's mean number of file calls per `action`, over `times` repetitions. */
   const callsOf = async (times: number, action: () => Promise<unknown>, kind?: string) => {
     const counts = members.map(() => 0);
-    // The simulation asks about each file call whether it fails.
+    // The simulation calls `failure` for every file call, so wrapping it counts them.
     const failure = faults.failure.bind(faults);
     faults.failure = (...call) => {
       const [operation, client] = call;
@@ -48,7 +54,7 @@ const start = async (t: TestContext, masters: number, more: Partial<ClusterOptio
   return { cluster, files, members, all, barrier, ring, callsOf };
 };
 
-/** Of a member other than root. */
+/** Returns the mean over all members except root. */
 const meanOf = ([, ...others]: number[]): number =>
   others.reduce((sum, count) => sum + count, 0) / others.length;
 
@@ -69,7 +75,7 @@ for (const size of [4, 64])
     // Root reads all members in each step, and the others poll root and two neighbours meanwhile.
     assert.ok(rings <= 45, `${rings} calls for a step of a ring`);
     assert.ok(idleAgain <= 15, `${idleAgain} calls in an idle second after the ring`);
-    // A partner that is not forgotten costs four reads a second.
+    // Continuing to poll a former neighbour would cost four reads per second.
     assert.ok(idleAgain < idle + 4, `${idleAgain} calls after the ring, and ${idle} before`);
   });
 
@@ -82,7 +88,8 @@ test('P-306: on a single host, members read a register only after it changes and
   for (const step of [barrier, ring]) {
     const beganMs = cluster.now;
     const [reads = NaN] = await callsOf(20, step, 'read');
-    // Root reads each write of every member, and a member those of root and two neighbours.
+    // Root reads every member's writes, while the other members read only those of root and two
+    // neighbours.
     const mostEach = step === barrier ? 4 : 12;
     assert.ok(reads / members.length <= mostEach, `${reads} reads`);
     assert.ok(cluster.now - beganMs < HEARTBEAT_MS, `20 steps took ${cluster.now - beganMs} ms`);
@@ -96,7 +103,8 @@ const msToSend = async (from: TestMember, to: TestMember, now: () => number): Pr
 };
 
 test('P-305: the first message between two members arrives promptly, even while root is stalled @mutants', async (t) => {
-  // In a smaller view, all members read all others anyway while root is silent.
+  // The view must be large, because in a small one all members poll each other anyway while root is
+  // silent.
   const { cluster, members } = await start(t, 18);
   const [root, caller, ...callees] = members as [TestMember, TestMember, ...TestMember[]];
   const send = (to: TestMember) => msToSend(caller, to, () => cluster.now);
@@ -141,7 +149,8 @@ test('P-308: messages queued for the same receiver are sent in batches and arriv
   const [receiver, sender] = members.map((member) => member.communicator());
   assert.ok(receiver && sender);
   const numbers = Array.from({ length: 600 }, (_, index) => index);
-  // Some are as large as a value in an envelope may be, so that bytes limit a batch too.
+  // Some messages are near the size limit for inline values, so that batches hit their byte limit
+  // too.
   const messages = numbers.map((number) => ({
     number,
     text: 'x'.repeat(number < 20 ? 30_000 : 0),

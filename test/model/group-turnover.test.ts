@@ -1,4 +1,7 @@
-/** Members join and leave while the others keep publishing and calling. */
+/**
+ * Tests members that join and leave a group while the others keep publishing items and making
+ * calls.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deferred } from '../../src/base/async/queues.ts';
@@ -88,7 +91,7 @@ test('a joiner can publish while it is still reading the ledger', async (context
     Promise.all(range(16).map((index) => member.publish({ content: `${batch}.${index}` })));
   await publish(cluster.members[0] ?? assert.fail(), 1);
   const joining = cluster.add();
-  // Reading the ledger starts with this call.
+  // Delay the joiner's reading of the ledger, which starts with this call.
   const { directory, clock } = cluster.world?.masters[1]?.ports ?? assert.fail();
   const makeDirectory = directory.makeDirectory.bind(directory);
   directory.makeDirectory = async (path) => {

@@ -1,4 +1,4 @@
-/** One situation for each rule of groups, in memory. */
+/** Tests the protocol rules for groups, with one simulated scenario for each rule. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import type { CallResult, Cluster, Procedures } from '../../src/index.ts';
@@ -307,7 +307,8 @@ test('disposing of a member fails the attempts on the items it has claimed', asy
 
 test('a member that aborts recover just as it completes gets the mismatch error on its next attempt', async (context) => {
   const { cluster, a, b } = await start(context, 2);
-  // The root completes each step while the other member is stopped, before it can withdraw.
+  // Makes `b` cancel a step, and pauses it before it can withdraw its request, so that root
+  // completes the step anyway.
   const miss = async (step: (each: Cluster, options: object) => Promise<unknown>) => {
     const giving = new AbortController();
     const missed = assert.rejects(step(b, { signal: giving.signal }), { name: 'AbortError' });

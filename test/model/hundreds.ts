@@ -1,6 +1,6 @@
 /**
- * A job on many hosts in virtual time (crowd.ts). The masters begin, renew the proof, lose some hosts at one
- * moment, take in others, and end, each within its default deadlines.
+ * Simulates a job on many hosts in virtual time, using crowd.ts. The masters start, renew the
+ * proof, lose several hosts at once, admit new ones and finish, all with the default timeouts.
  */
 import assert from 'node:assert/strict';
 import { longestPauseMs } from '../../bench/busy-figures.ts';
@@ -17,22 +17,28 @@ export interface HundredsPlan {
 
 export interface HundredsFigures {
   readonly endedMs: number;
-  /** The share of time, from the first start to the last end, that the surviving founders were busy. */
+  /**
+   * The fraction of time for which the surviving original masters were busy, from the start of the
+   * first command to the end of the last.
+   */
   readonly busyShare: number;
   /** The longest time in which no master started a command. */
   readonly pauseMs: number;
 }
 
-/** The work outlasts the view change, so every pause in starts is the masters' fault. */
+/**
+ * Plans enough items to outlast the view change, so that any gap between command starts is caused
+ * by the masters.
+ */
 export const planFor = (masters: number): HundredsPlan => {
   const scaled = (count: number): number => Math.ceil((count * masters) / 256);
   return { masters, lost: scaled(20), joining: scaled(50), items: scaled(10_000), itemMs: 4_000 };
 };
 
-/** Sooner than by default, while there is work. */
+/** Shorter than the default, so that a renewal happens while items are still running. */
 const RENEW_MS = 20_000;
 
-/** Calls that reach the server from now on, by operation. */
+/** Starts counting the calls that reach the server, by operation. */
 const countCalls = ({ faults }: SimulatedWorld): Map<string, number> => {
   const calls = new Map<string, number>();
   const queuedMs = faults.queuedMs.bind(faults);
@@ -65,7 +71,7 @@ export const runHundreds = (
     await reach('the inputs are added', crowd.reported(founders, 'imported'));
     await reach('the proof is renewed', crowd.reported(founders, 'renewed'));
     for (const each of founders) assert.equal(eventsOf(each, 'renewed')[0]?.verified, true);
-    // From all over the view, so that the ranks of the others change.
+    // Pick victims from across the view, so that the survivors' ranks change.
     const step = Math.floor(masters / lost);
     const victims = Array.from({ length: lost }, (_, index) => 3 + index * step);
     for (const victim of victims) founders[victim]?.master.kill();

@@ -1,12 +1,13 @@
 /**
- * What masters that wait cost in calls on files, counted and not timed: all but one have nothing to
- * do while the only command runs. Per second, B = beats a second that follow from the member TTL:
+ * Counts the file operations of idle masters, while one master runs the job's only command. A
+ * register is the file in which a master publishes its state. The table gives the expected
+ * operations per second for M masters and B heartbeats per second (derived from the member TTL).
  *
- *                      root           each other master, whatever the number of masters is
- *   register writes    2 B            B       root's overview of the job is one more
+ *                      root           each other master
+ *   register writes    2 B            B        root also writes the job overview
  *   register reads     B x (M - 1)    1.5 B
- *   other looks        2              0       who wants to join
- *   everything else    0              0          nothing is created, linked, removed or locked
+ *   other reads        2              0        root polls for joiners
+ *   everything else    0              0        nothing is created, linked, removed or locked
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -16,14 +17,17 @@ import { outcomeOf, startMaster } from './cluster.ts';
 import { counting, noCounts, type Counts } from './counting.ts';
 
 const SIZES = [2, 8, 16];
-/** Start-up is over by then, and the long command not yet. */
+/** Counting starts at this time, after startup but well before the command finishes. */
 const SETTLE_MS = 20_000;
 const WINDOW_MS = 20_000;
 const COMMAND_MS = 60_000;
 const MEMBER_TTL_MS = 30_000;
 const BEATS = 1000 / memberIntervalsFor(MEMBER_TTL_MS, false).beatMs;
 
-/** Counts a second of each master, by rank; null: the one that runs the command. */
+/**
+ * Returns each master's operations per second, by rank. The entry is null for the master that runs
+ * the command.
+ */
 const idleRates = async (size: number): Promise<(Counts | null)[]> =>
   simulate({ seed: 5, clients: size }, async (world) => {
     world.files.put('input/only', Buffer.from('the only item'));

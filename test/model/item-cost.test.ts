@@ -1,8 +1,10 @@
 /**
- * What an item costs in calls on shared files while all masters are busy, counted and not timed: whoever
- * vouches for a shard reads its log, and nobody else does while its own shards hold something. Registers are
- * read with the heartbeat, a few at a time. So the cost of an item does not grow with the number of masters.
- * Whoever adds what a command left reads the logs of those items: that cost grows, and is bounded here.
+ * Counts the shared file operations per item while all masters are busy. This cost must not grow
+ * with the number of masters: a master reads only the shards assigned to it while they have items,
+ * and only a few of its peers' state files per heartbeat.
+ *
+ * With feedback, a master also reads the shards to which it adds new items. That cost does grow, so
+ * the test only bounds it.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -15,11 +17,14 @@ import { isLong } from '../support/long.ts';
 
 const ITEMS_A_MASTER = 60;
 const COMMAND_MS = 200;
-/** An item, and one that leaves others; a call is one to four requests to a file server. */
+/**
+ * The maximum calls per item, without and with feedback. Each call takes one to four requests to a
+ * file server.
+ */
 const CALLS_MAX = [4, 20] as const;
 
 interface Cost {
-  /** Calls an item, by kind. */
+  /** The calls per item, by kind. */
   readonly kinds: Readonly<Record<string, number>>;
   readonly total: number;
 }
@@ -31,8 +36,9 @@ const costOf = async (size: number, feedback: boolean): Promise<Cost> =>
     putInputs(world, first);
     const kinds: Kinds = new Map();
     let ended = 0;
-    // The start and the end are not what an item costs. Masters claim seconds ahead, so in the third
-    // quarter of this short job some have emptied their shards, and read those of the others.
+    // Count only the second quarter of the job, to exclude startup and shutdown. Masters claim
+    // items seconds ahead, so by the third quarter some have emptied their shards and are reading
+    // others.
     const isOn = (): boolean => ended >= items / 4 && ended < items / 2;
     await Promise.all(
       Array.from({ length: size }, async (_, rank) => {

@@ -1,4 +1,7 @@
-/** What `iterate` keeps, and what it says, when a program changes between two runs. */
+/**
+ * Tests which stored state `iterate` reuses, and what it reports, when a program changes between
+ * two runs.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GroupClient } from '../../src/library/client/group-client.ts';

@@ -1,6 +1,6 @@
 /**
- * P-310 to P-312: a fault strikes before one change of a file, for each such change of a whole round. The
- * short form takes a sample of them.
+ * Tests the crash safety of `iterate` (P-310 to P-312) by injecting a fault before each file change
+ * of one round in turn. Without FLOCKSTEP_TEST_LONG=1, only a sample of the changes is tried.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -17,9 +17,9 @@ const FILE = 20_000;
 
 interface Fault {
   readonly masters: number;
-  /** The short form takes every change of the stored states, and not only a sample. */
+  /** If true, the sample includes every change to the stored states. */
   readonly isDense?: boolean;
-  /** Returns the members that it has ended. */
+  /** Injects the fault, and returns the affected members. */
   readonly strike: (trial: Trial) => readonly TestMember[];
 }
 
@@ -50,7 +50,8 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     isDense: true,
     strike: (it) => cutPower(it, [...it.cluster.members]),
   },
-  // The simulation never loses what another host has read, so only this can lose the file of a state.
+  // The simulation never loses data that another host has read, so only this fault can lose a state
+  // file.
   'the only host loses power': {
     masters: 1,
     isDense: true,
@@ -63,7 +64,10 @@ const FAULTS: Readonly<Record<string, Fault>> = {
   },
 };
 
-/** Resolves to the paths that the round changes, up to the point of the fault. */
+/**
+ * Injects the fault before file change number `point`. Resolves to the paths that the round changed
+ * up to then.
+ */
 const strikeAt = async ({ masters, strike }: Fault, bytes: number, point: number) => {
   const changed: string[] = [];
   // The seed decides which unsynced changes a power loss drops, so each point has its own.
@@ -73,7 +77,8 @@ const strikeAt = async ({ masters, strike }: Fault, bytes: number, point: number
     let victims: readonly TestMember[] = [];
     trial.onStep = async (_member, number) => {
       round = Math.max(round, number);
-      // A dropped member wakes while the others are in a step, and so have not used the next number.
+      // Hold the others in their step until the dropped member has woken and exited, so that it
+      // finds the next record number still unused.
       await Promise.allSettled(victims.map(({ ended }) => ended));
     };
     const struck = deferred();
@@ -95,7 +100,8 @@ const strikeAt = async ({ masters, strike }: Fault, bytes: number, point: number
         outcomes.push(trial.run(member));
     trial.assertWhole(await Promise.all(outcomes));
     assert.ok(trial.files('.value').length <= 3, 'the space is bounded');
-    // Only survivors can hold a state that was not synced yet.
+    // If all members died, no state may be reported as damaged, because only survivors can refer to
+    // a state that was not yet synced.
     if (victims.length === masters) assert.doesNotMatch(trial.notices.join(), /damaged/);
   });
   return changed;

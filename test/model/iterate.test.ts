@@ -1,4 +1,7 @@
-/** The rules of `iterate` in simulated clusters. iterate-sweep.test.ts has the faults at each step. */
+/**
+ * Tests the rules of `iterate` in simulated clusters. iterate-sweep.test.ts injects faults at each
+ * step of a round.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, IterationError } from '../../src/group.ts';
@@ -46,7 +49,7 @@ test('rerunning a finished iterate runs no rounds unless the until callback asks
   withTrial({ masters: 2 }, async (trial) => {
     const outcomes = await trial.runAll();
     const { length } = trial.begun;
-    // The others are still members, and do not take part.
+    // A newcomer gets the final state without help from the others, which are still members.
     trial.assertWhole([...outcomes, await trial.run(await trial.cluster.add())]);
     assert.equal(trial.begun.length, length);
     trial.assertWhole([await trial.run(await restart(trial), upTo(20))], 20);
@@ -338,7 +341,8 @@ for (let seed = 1; seed <= amount('FLOCKSTEP_SEEDS', 2, 300); seed += 1)
     return withTrial(settings, async (trial) => {
       const { cluster, world } = trial;
       const random = world.random.fork('changes');
-      // A simulation in which no member was killed ends with its last member.
+      // Kill a spare member first. Unless a member has been killed, the simulation ends when the
+      // last one exits.
       (await cluster.add()).kill();
       trial.onStep = () => cluster.sleep(300);
       const living = new Map(

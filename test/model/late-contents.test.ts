@@ -1,6 +1,6 @@
 /**
- * Contents that one host has stored and another one does not see for seconds: their items wait beside
- * the workers, and none fails for that.
+ * Tests input contents that one host has stored but another cannot see for several seconds. Their
+ * items must wait without occupying a worker, and must not fail because of the delay.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -22,7 +22,7 @@ const DEPTH = 4;
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 const OPTIONS = { memberTtlMs: TTL_MS, clusterTimeoutMs: 120_000, joinTimeoutMs: 120_000 };
 
-/** Two masters whose published contents show `LATE_MS` later on the other host, each time. */
+/** Starts two masters whose published files always take `LATE_MS` to appear on the other host. */
 const startLate = (world: SimulatedWorld): Promise<MasterOutcome>[] =>
   [0, 1].map((rank) => {
     const { exit } = startMaster(world, {
@@ -67,7 +67,7 @@ for (const seed of [1, 2, 3])
         assert.equal(exitCode, 0);
         assert.equal(summary?.done, ITEMS);
       }
-      // Somebody had to wait: work alone takes less.
+      // The commands alone take less time than this, so some item must have waited.
       assert.ok(world.now > LATE_MS);
     }));
 

@@ -1,6 +1,7 @@
 /**
- * Everything that one host does shows seconds later on the others, as on CephFS with its usual tick:
- * names, sizes and what is rewritten in place. Masters meet, are joined, prove the lock and finish.
+ * Simulates a file system on which names, sizes and in-place rewrites take seconds to reach other
+ * hosts, as on CephFS with its default tick interval. Masters must still form a view, admit
+ * joiners, prove the lock and finish.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -13,7 +14,10 @@ const OPTIONS = { memberTtlMs: 40_000, clusterTimeoutMs: 600_000, joinTimeoutMs:
 const DEPTH = 3;
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 
-/** Registers may tell of a name that cannot be seen yet: then what they say must be waited for. */
+/**
+ * If only new names are delayed, a master's state file can refer to a file that is not visible yet,
+ * and readers must wait for that file.
+ */
 const AT_ONCE = NO_FAULTS.visibility.rewrites;
 const KINDS = { 'words all': LATE, 'names alone': AT_ONCE };
 

@@ -1,11 +1,14 @@
 /**
- * Whole ledgers that cut, snapshot and retire their logs all the time, on a directory that lies:
- * locks that everybody gets, lost answers, names that show late, masters that die at any step, and
- * sleepers of older views that wake beside the living. fast-check draws the course of events.
+ * Tests ledger compaction: masters constantly start new log segments, take snapshots and remove old
+ * segments. The faults include locks that exclude no one, lost replies, delayed names, masters that
+ * die at any step, and stalled masters from older views that wake up. fast-check generates the
+ * sequence of events.
  *
- * What must hold: no number of a shard is ever linked twice, no item is granted twice under one
- * token, no grant is lost, nobody is told anything but what the one log says, and whoever begins
- * anew reads the same state.
+ * The invariants are:
+ * - No transaction number is used twice in a shard.
+ * - No item is granted twice under the same token, and no grant is lost.
+ * - Every answer that a master receives agrees with the log.
+ * - A new reader reconstructs the same state.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -72,10 +75,13 @@ class Course {
   readonly world: World;
   readonly granted = new Set<string>();
   readonly done = new Set<string>();
-  /** Whatever was linked under a shard's number, for ever. */
+  /**
+   * Every transaction ever written, by shard and number, including those that compaction has
+   * removed.
+   */
   readonly linked = new Map<string, string>();
   members: Member[] = [];
-  /** Positions in the registers, by member. */
+  /** The ledger positions that each member has announced to its peers. */
   readonly registers = new Map<number, readonly number[]>();
   readonly sleepers: Member[] = [];
   view = 0;
@@ -124,7 +130,10 @@ class Course {
     await this.meet();
   }
 
-  /** As registers do: everybody reads what the others have announced. */
+  /**
+   * Makes every member announce its ledger positions and catch up with the others, as real masters
+   * do.
+   */
   async meet(): Promise<void> {
     for (const { index, ledger } of this.members) this.registers.set(index, ledger.positions());
     for (const { ledger } of this.members)
@@ -170,19 +179,20 @@ class Course {
       this.registers.set(worker.index, worker.ledger.positions());
       await this.tend();
     }
-    // What it is at was linked long ago; it must find that out, whatever was retired meanwhile.
+    // The lagging master's next transaction number was taken long ago. It must detect this even if
+    // compaction has removed that transaction.
     const more = Array.from({ length: 4 }, () => newItem(this.items++));
     await sluggard.ledger.add(more);
   }
 
-  /** A master that was left out goes on with what it was at. */
+  /** Wakes an evicted master, which tries to continue its work. */
   async wake(): Promise<void> {
     const sleeper = this.sleepers.shift();
     if (sleeper === undefined) return;
     try {
       const before = this.granted.size;
       await this.work(sleeper, 3);
-      // Unless it knows of nothing to claim it is told that it was left out.
+      // It gets here without E_EVICTED only if it saw no items to claim.
       assert.equal(this.granted.size, before, 'who was left out is granted nothing');
     } catch (error) {
       assert.ok(isFlockstepError(error), String(error));
@@ -199,7 +209,8 @@ class Course {
     assert.ok(one);
     for (const [shard, state] of states.entries()) {
       assert.equal(checkState(state), null);
-      // A stale listing may show less than a member knows, never something else.
+      // A stale listing may leave the reader behind the member, but at the same position their
+      // states must match.
       if (state.number !== one.ledger.positions()[shard]) continue;
       assert.equal(difference(one.ledger.states()[shard] ?? state, state), null);
     }

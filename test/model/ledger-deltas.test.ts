@@ -1,4 +1,8 @@
-/** Every answer from packs, deltas and images equals that of a replay of all transactions. */
+/**
+ * Checks the ledger's fast read paths against a full replay of its transactions. Those paths use
+ * packs (compactly encoded items), deltas (summaries of ranges of transactions) and images (saved
+ * states of large shards).
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestFailures } from '../../src/jobs/reader/latest-failures.ts';
@@ -43,7 +47,7 @@ const read = async (world: World, options = {}) => {
   return { states, replayed };
 };
 
-/** Removes, cuts, changes and swaps derived files, and brings back those that were seen earlier. */
+/** Randomly removes, truncates, corrupts and swaps deltas and images, and restores old ones. */
 const spoil = (history: History, seen: Map<string, Uint8Array>): void => {
   const { world } = history;
   for (const path of deltasIn(world))
@@ -124,7 +128,10 @@ const assertSearches = async (history: History, states: readonly ShardState[]): 
   }
 };
 
-/** As `cancel` does on a stored job. The replay refuses what a wrong state would write. */
+/**
+ * Cancels an item as `cancel` does when no master is running. If the loaded state is wrong, the
+ * replay rejects the resulting transaction.
+ */
 const cancelFromOutside = async (history: History): Promise<void> => {
   const { world, view } = history;
   const logs = outsideLogs(JOB, world.ports(), view);
@@ -144,7 +151,7 @@ test('cached ledger reads match a full replay after crashes and with missing, st
       const history = new History(seed);
       const { world } = history;
       const seen = new Map<string, Uint8Array>();
-      // Every attempt must have ended in the past.
+      // Advance the clock, because all generated attempts must have end times in the past.
       await world.clock.sleep(1_000_000);
       for (let run = 0; run < 5; run++) {
         const ledger = await history.run(40);
@@ -176,7 +183,9 @@ test('cached ledger reads match a full replay after crashes and with missing, st
     for (const [name, count] of Object.entries({ ...totals, ...kept })) assert.ok(count > 0, name);
 });
 
-/** One run that adds each batch of items in a transaction, which gets a delta of its own. */
+/**
+ * Simulates a run that adds each batch of items in one transaction, with a separate delta for each.
+ */
 const added = async (world: World, view: number, batches: readonly number[][]): Promise<void> => {
   const ledger = world.ledger({
     incarnation: incarnationOf(view),

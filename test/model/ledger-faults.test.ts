@@ -1,6 +1,6 @@
 /**
- * Whole ledgers on a directory that lies: locks that everybody gets, answers that are lost, names
- * that show late, masters that die or fall asleep and go on in a view that is over.
+ * Tests the ledger under faults: locks that exclude no one, lost replies, delayed names, and
+ * masters that die or that stall and then continue in an outdated view.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -28,7 +28,7 @@ class Storm {
   readonly granted = new Map<string, number>();
   readonly visible = new Map<string, string>();
   readonly completed = new Set<string>();
-  /** Registers: positions by master. */
+  /** The ledger positions that each master has announced to its peers. */
   readonly positions = new Map<number, readonly number[]>();
   readonly live = new Map<number, Ledger>();
   readonly lives = new Map<number, { life: Life; ended: Promise<void> }>();
@@ -45,12 +45,12 @@ class Storm {
     return [...this.live.keys()].map(incarnationOf);
   }
 
-  /** One view change: some leave, some come. */
+  /** Performs a view change that drops the masters in `leaving` and adds `coming` new ones. */
   async change(leaving: readonly number[], coming: number): Promise<void> {
     for (const index of leaving) {
       this.live.delete(index);
       const one = this.lives.get(index);
-      // Half of them die, half of them go on without knowing.
+      // Half of the dropped masters die. The rest keep running, unaware of their eviction.
       if (one !== undefined && this.world.chance(0.5)) one.life.dead = true;
     }
     const comers = Array.from({ length: coming }, () => this.born++);
@@ -103,7 +103,10 @@ class Storm {
     }
   }
 
-  /** True when the job is over as far as this master knows. */
+  /**
+   * Does one round of a master's work. Returns true if the job is finished according to that
+   * master's ledger.
+   */
   async #round(index: number, ledger: Ledger): Promise<boolean> {
     for (const peer of this.live.keys()) {
       const theirs = this.positions.get(peer);
@@ -150,7 +153,7 @@ class Storm {
   }
 }
 
-/** Who completed an item, as the log says. */
+/** Returns the ID of the master that completed each item, according to the log. */
 const completions = (world: World): Map<string, string> => {
   const found = new Map<string, string>();
   for (const { bytes } of world.files.values()) {
@@ -192,7 +195,7 @@ const storm = async (seed: number, faults: Partial<Faults>): Promise<Storm> => {
     const { item: id } = newItem(index);
     const item = reader.item(id);
     assert.ok(item);
-    // Whoever died may have completed an item without having been told.
+    // A master may have completed an item and died before receiving the confirmation.
     const silent = run.completed.has(id) || dead.includes(completedBy.get(id) ?? '');
     if (item.record === '') assert.ok(silent && !run.visible.has(id), `${id} ends once`);
     else

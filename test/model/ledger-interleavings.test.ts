@@ -1,6 +1,8 @@
 /**
- * Every interleaving of two writers on one log: each prepares from what it has read, links its
- * number later, and reads what it lost to. No lock at all: the create-once number alone decides.
+ * Explores every interleaving of two writers on one ledger shard. Each writer prepares a
+ * transaction from the state that it has read, later tries to link it under the next number, and
+ * reads the winner if that fails. There is no lock: safety depends only on each number being
+ * created once.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -23,7 +25,10 @@ import { incarnationOf, itemOf, newItem, someResult } from '../support/ledger-wo
 const epoch = 'e'.repeat(64);
 const members = [incarnationOf(0), incarnationOf(1)];
 
-/** A step of a writer's program: a request, made from the leases it believes it holds. */
+/**
+ * One step of a writer's program. It builds a request from the leases that the writer believes it
+ * holds.
+ */
 type Instruction = (held: readonly string[]) => LedgerRequest;
 
 const claimOne: Instruction = () => ({ kind: 'claim', count: 1 });
@@ -56,7 +61,7 @@ interface Global {
 
 interface Search {
   readonly programs: readonly (readonly Instruction[])[];
-  /** A broken directory: a name that stands is overwritten. */
+  /** Simulates a broken file system, on which linking overwrites an existing name. */
   readonly overwrite: boolean;
   /** View of each writer. */
   readonly views: readonly { readonly view: number; readonly members: readonly string[] }[];
@@ -77,7 +82,9 @@ const replay = (log: readonly Transaction[], count: number): ShardState => {
 const replace = (all: readonly WriterState[], index: number, changes: Partial<WriterState>) =>
   all.map((writer, at) => (at === index ? { ...writer, ...changes } : writer));
 
-/** What writer `index` does next from `global`; null when its program is over. */
+/**
+ * Returns the state after writer `index` takes its next step, or null if its program has finished.
+ */
 const advance = (search: Search, global: Global, index: number): Global | null => {
   const writer = global.writers[index];
   const view = search.views[index];
@@ -134,7 +141,10 @@ const reported = (writer: WriterState, outcome: LedgerOutcome): Partial<WriterSt
   return { counter };
 };
 
-/** A reported position: a writer reads one transaction further, without writing. */
+/**
+ * Makes a writer read one more transaction without writing, as it does when a peer announces a new
+ * position.
+ */
 const ring = (global: Global, index: number): Global | null => {
   const writer = global.writers[index];
   if (!writer || writer.prepared !== null || writer.read >= global.log.length) return null;

@@ -1,4 +1,6 @@
-/** Random sequences of requests of several writers, against a reference that fits on one page. */
+/**
+ * Tests random sequences of ledger requests from several writers against a small reference model.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -21,11 +23,11 @@ interface Entry {
   attempts: number;
   owner: number;
   record: string;
-  /** With its master. */
+  /** How many times the item lost its lease because its master left the view. */
   losses: number;
 }
 
-/** The reference: one entry per item, one line per rule. */
+/** The reference model, with one entry per item and about one line per rule. */
 class Reference {
   readonly items = new Map<number, Entry>();
   members = new Set<number>();
@@ -86,7 +88,7 @@ type Action =
       readonly move: 'complete' | 'commit' | 'finish' | 'fail' | 'release' | 'revoke';
       readonly master: number;
       readonly item: number;
-      /** Grants before the last one that is pretended to be held. */
+      /** Which lease the master claims to hold, counted back from the item's latest grant. */
       readonly back: number;
       readonly record: string;
     };
@@ -189,7 +191,7 @@ class Runner {
     assert.equal(checkStep(prior, imageOf(this.state)), null);
     for (const [id, entry] of this.reference.items) {
       const real = this.state.items.get(itemOf(id));
-      // Attempts of a done item are not kept.
+      // The ledger does not retain the attempt count of a done item.
       const attempts = entry.phase === 'done' ? 0 : entry.attempts;
       assert.deepEqual(
         [real?.phase, real?.grants, real?.attempts, real?.losses ?? 0],

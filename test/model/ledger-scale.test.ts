@@ -1,4 +1,7 @@
-/** A ledger of many items in one process; a million in the long form, which prints what they cost. */
+/**
+ * Measures and bounds the cost of a large ledger in one process. With FLOCKSTEP_TEST_LONG=1, it has
+ * a million items.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { measureScale } from '../support/ledger-scale.ts';
@@ -8,7 +11,7 @@ test('a ledger with many done items stays within its limits on memory, files, di
   const items = amount('FLOCKSTEP_SCALE_ITEMS', 50_000, 1_000_000);
   const facts = await measureScale(items);
   t.diagnostic(JSON.stringify(facts));
-  // An object for each takes some 600 bytes.
+  // Storing each item as an object would take about 600 bytes per item, and exceed this bound.
   const fixed = 4 * 1024 * 1024;
   assert.ok(facts.memoryBytes < 100 * items + fixed, `${facts.memoryBytes} bytes of memory`);
   assert.ok(facts.inodes < 200 + items / 1000, `${facts.inodes} files`);

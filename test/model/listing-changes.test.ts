@@ -1,4 +1,7 @@
-/** Inputs that come, go and change while several masters look at them, each on a host of its own. */
+/**
+ * Tests inputs that are added, removed or modified while several masters on separate hosts are
+ * listing them.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { contentDigest } from '../../src/base/records/content.ts';
@@ -17,7 +20,10 @@ interface End {
   readonly results: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Six inputs, and what happens to them as soon as some master looks. */
+/**
+ * Runs a job with six inputs, and calls `happen` to change them as soon as any master starts
+ * listing.
+ */
 const runWith = (
   size: number,
   happen: (listings: Listings, now: number) => void,

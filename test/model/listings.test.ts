@@ -1,6 +1,7 @@
 /**
- * Masters whose hosts list the input directory differently (test/support/listings-run.ts). FLOCKSTEP_SEEDS sets
- * how many seeds; the long form has 1000.
+ * Tests masters whose hosts see different listings of the input directory
+ * (test/support/listings-run.ts). FLOCKSTEP_SEEDS sets the number of seeds, which is 1000 with
+ * FLOCKSTEP_TEST_LONG=1.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,7 +1,8 @@
 /**
- * Random programs contend for two locks on a slow, faulty file system, while members are killed, paused
- * until they are evicted, and added, and while all of them stall as in an outage. Half of the victims are
- * root. A member is current if the newest view on the simulated server names it.
+ * Tests named locks with random programs that contend for two locks on a slow, faulty file system.
+ * Meanwhile, members are added, killed, or paused until they are evicted, and sometimes all stall
+ * as in an outage. Half of the faults target root. A member is considered current if it is in the
+ * newest view on the simulated server.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -53,7 +54,10 @@ class History {
     await this.awaitProgress();
   }
 
-  /** A later change of root would rebuild the table, and so hide a lock that is stuck. */
+  /**
+   * Checks that each lock can still be acquired. This cannot wait until the end, because a new root
+   * rebuilds the lock table, which would hide a stuck lock.
+   */
   private async awaitProgress(): Promise<void> {
     const member = this.random.pick([...this.healthy]);
     for (const name of NAMES) await member.withLock(name, () => {}, { deadlineMs: 30 * TTL_MS });
@@ -70,7 +74,10 @@ class History {
     else void victim[fault]();
   }
 
-  /** Waits until the members are back, because a new member would rightly evict them. */
+  /**
+   * Pauses members and waits for them to resume, because a member added in the meantime would
+   * correctly evict them.
+   */
   private async pause(members: readonly TestMember[], durationMs: number): Promise<void> {
     for (const member of members) member.pause(durationMs);
     await this.cluster.sleep(durationMs + TTL_MS / 4);

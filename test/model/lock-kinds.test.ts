@@ -1,4 +1,4 @@
-/** The kinds of lock in simulated jobs: which one is chosen, and how each fails. */
+/** Tests the lock types in simulated jobs: which one is chosen, and how each fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runMaster } from '../../src/runner/master/master.ts';
@@ -110,7 +110,7 @@ for (const kind of LOCK_KINDS) {
     inWorld([], async (world) => {
       const ending = found(world, kind, kind);
       await world.sleep(3_000);
-      // Only the proof's names are affected, so that no damage to the ledger ends the job first.
+      // Break only the proof's files, so that damage to the ledger cannot end the job first.
       const [epoch] = world.createMaster({ client: 0 }).ports.directory.listFresh('epochs') ?? [];
       const path = `epochs/${epoch}/cluster.`;
       world.faults.update({ locks: breaking(kind).map((rule) => ({ ...rule, path })) });
@@ -120,7 +120,8 @@ for (const kind of LOCK_KINDS) {
     }));
 }
 
-// A broken mount fails both checks, so each would hide the absence of the other.
+// Test the proof's two name checks separately. A broken mount fails both, so a missing check would
+// otherwise go unnoticed.
 for (const name of ['race', 'holder'])
   test(`P-105: the proof of --lock names fails if two masters can both create the ${name} file`, () => {
     const epoch = 'e'.repeat(64);

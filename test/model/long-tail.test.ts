@@ -1,9 +1,9 @@
 /**
- * A bag of quick items with a long one, in virtual time: how long it takes, and that nothing which was
- * begun ever moves [P-135]. [P-53] holds as ever.
+ * Simulates many short items with one long item among them. Checks the total duration, that a
+ * started item never moves to another master [P-135], and that [P-53] still holds.
  *
- * Where items are quick, leases are taken ahead of the workers. Whoever then meets a long item gives back
- * those it has taken.
+ * When items are short, a master claims leases before its workers are free. If it then hits a long
+ * item, it must release those leases.
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -15,7 +15,7 @@ const QUICK = 80;
 const TAIL = 30;
 const LONG_MS = 8_000;
 const MIDDLE_MS = 400;
-/** If the masters were as busy as each other. */
+/** The job's duration with perfect load balancing. */
 const BEST_MS = (QUICK + LONG_MS + (TAIL - 1) * MIDDLE_MS) / MASTERS;
 
 interface Run {
@@ -25,7 +25,10 @@ interface Run {
   readonly moved: number;
 }
 
-/** Quick items first, then a tail whose items are worth moving. */
+/**
+ * Generates the inputs: short items first, then a tail of items that are long enough to be worth
+ * moving to another master.
+ */
 const bag = (seed: number): string[] => [
   ...Array.from({ length: QUICK }, (_, index) => `${index} 1 of ${seed}`),
   ...Array.from({ length: TAIL }, (_, index) => `${QUICK + index} ${MIDDLE_MS} of ${seed}`),
@@ -47,7 +50,8 @@ const run = (seed: number): Promise<Run> =>
       workers: 1,
       command: (input, { item, token }) => {
         const statedMs = Number(Buffer.from(input).toString().split(' ')[1]);
-        // The order of the items depends on the masters' shares, so the long one is chosen as they start.
+        // The order of the items depends on how the masters divide them, so choose the long one by
+        // start order.
         const durationMs = statedMs === MIDDLE_MS && tailStarts++ === seed ? LONG_MS : statedMs;
         executions += 1;
         assert.ok(world.now >= (running.get(item) ?? 0), 'nothing runs twice at a time');

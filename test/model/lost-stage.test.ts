@@ -1,4 +1,7 @@
-/** Someone removes the stages of running commands, which then make their {out} again. */
+/**
+ * Tests running commands whose staging directories, which contain {out}, are removed by another
+ * process. The commands then recreate {out}.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';
@@ -8,7 +11,10 @@ import { outcomesOf, putInputs } from '../support/simulated.ts';
 const ITEMS = 6;
 const MASTERS = 2;
 
-/** `isRemoved` decides from the number of an item's start, counted from 1. */
+/**
+ * Runs the job. `isRemoved` receives the number of an item's execution, from 1, and decides whether
+ * to remove its staging directory.
+ */
 const run = (isRemoved: (start: number) => boolean) =>
   simulate({ seed: 3, clients: MASTERS }, async (world) => {
     putInputs(world, ITEMS);

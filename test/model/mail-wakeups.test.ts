@@ -1,4 +1,7 @@
-/** Mail alone starts no iteration of the main loop, and everything else still does. */
+/**
+ * Tests that incoming calls and replies alone do not trigger an iteration of a master's main loop,
+ * while all other events do.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WakeupFilter } from '../../src/coordinator/lifecycle/wakeup-filter.ts';

@@ -22,7 +22,7 @@ const onAll = <T>(
   program: (member: TestMember, rank: number) => Promise<T>,
 ): Promise<T[]> => Promise.all(members.map(program));
 
-/** Resolves when the job has ended by itself, with the names of the items that were claimed. */
+/** Claims and completes items until the job ends, and resolves to their names. */
 const claimAll = async (member: TestMember): Promise<(string | null)[]> => {
   const names: (string | null)[] = [];
   for await (const item of member) {
@@ -200,7 +200,7 @@ test('a call that throws rejects the map with its error on every member, and a l
     throw Object.assign(new RangeError(`no ${value}\nplease`), { code: 'PICKY' });
   };
   await onAll(cluster, async (member, rank) => {
-    // This member begins when the call has failed for good.
+    // This member starts its map only after the call has failed its last attempt.
     if (rank === 2) await cluster.sleep(20_000);
     const values = range(10).map((index) => 10 * index);
     await assert.rejects(member.map(values, picky), {

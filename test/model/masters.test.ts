@@ -16,7 +16,7 @@ test('one, two or three simulated masters process a whole tree of feedback items
       }
       const summary = outcomes[0]?.summary;
       assert.ok(summary);
-      // Texts of length 1..6 that begin with 1.
+      // The items are the binary strings of length 1 to 6 that start with 1.
       assert.equal(summary.items, 63);
       assert.equal(summary.done, 63);
       assert.equal(summary.clients, size);

@@ -1,4 +1,7 @@
-/** `--max-failures` with several attempts: it stops a broken job early, and no job that retries mend. */
+/**
+ * Tests `--max-failures` with retries: it must stop a broken job early, but not a job whose
+ * failures succeed on retry.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -57,10 +60,13 @@ const run = ({ inputs = 100, durationMs = 200, fails = () => true, size = 1, ...
     };
   });
 
-/** Simulated inputs have no positions, so a retry usually comes last only within its shard. */
+/**
+ * Uses one shard so that retries run last. Simulated inputs have no position in a list, so a retry
+ * is usually last only within its shard.
+ */
 const RETRIES_LAST = { shards: 1 };
 
-/** Each with the most items that may start. */
+/** Broken jobs, each with the maximum number of items that may start before it stops. */
 const BROKEN: Readonly<Record<string, readonly [Job, number]>> = {
   'a broken command': [{}, 14],
   'a broken command that is slow': [{ durationMs: 5_000 }, 6],

@@ -1,4 +1,7 @@
-/** What masters read, parse and write until a view names them, counted in the simulation. */
+/**
+ * Counts the reads, parses and writes that simulated masters need to form their first view. One of
+ * them, the gatherer, assembles the view while the others follow it.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HEARTBEAT_MS } from '../../src/base/records/limits.ts';
@@ -11,7 +14,9 @@ import { counting, noCounts } from './counting.ts';
 const WORLD = { seed: 94, clients: 2 };
 const TTL_MS = 30_000;
 
-/** Masters that end as soon as they have a view. Their reads reach a server. */
+/**
+ * Sets up masters that exit as soon as they have a view. Their reads go to a simulated file server.
+ */
 const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
   const counts = { ...noCounts(), parses: 0 };
   const start = (index: number, joinTimeoutMs = 60_000) => {
@@ -58,7 +63,7 @@ const meetingOf = (world: SimulatedWorld, size: number, hasRanks: boolean) => {
 
 type Candidate = ReturnType<ReturnType<typeof meetingOf>['start']>;
 
-/** The virtual time until all have ended in the expected way. */
+/** Waits for all masters to end with the expected outcome, and returns the elapsed virtual time. */
 const timeUntil = async (
   world: SimulatedWorld,
   all: readonly Candidate[],
@@ -96,7 +101,7 @@ for (const hasRanks of [true, false]) {
       await world.sleep(3_000);
       const cost = await costOf(() => world.sleep(16 * HEARTBEAT_MS));
       t.diagnostic(JSON.stringify(cost));
-      // A poll lists two directories, and reads the gatherer on both carriers.
+      // Each poll lists two directories, and reads the gatherer's state in both write modes.
       assert.ok(cost.reads < 16 * 8 && cost.parses < 16 * 2 && cost.writes < 4);
       assert.ok((await timeUntil(world, [...early, start(15)])) < 2 * HEARTBEAT_MS);
     }));
@@ -118,7 +123,7 @@ test('P-190: without ranks, a large run starts even if the first candidates for 
     const early = byIncarnation(startMany(16));
     await world.sleep(500);
     for (const { master } of early.splice(0, 14)) master.kill();
-    // Only masters that follow a killed one have to wait for its silence.
+    // Only the masters that follow a killed master have to wait for it to time out.
     const elapsedMs = await timeUntil(world, [...early, ...startMany(15)]);
     assert.ok(elapsedMs > 1_000 && elapsedMs < 8_000, `${elapsedMs} ms`);
   }));

@@ -1,4 +1,7 @@
-/** Members of a cluster in memory: items, exchanges and messages, under drawn faults and seeds. */
+/**
+ * Tests the items, collectives and messages of members in a simulated cluster, under seeded random
+ * faults.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Cluster, FlockstepError } from '../../src/index.ts';
@@ -27,7 +30,7 @@ const code = (expected: string, reason?: string) => (error: FlockstepError) => {
   return true;
 };
 
-/** File calls and timers of a start. It takes about 1 230. */
+/** The maximum number of file calls and timers during startup. The actual number is about 1 230. */
 const START_EVENTS_MAX = 1_500;
 
 test('eight simulated members start in less than one heartbeat interval', (context) =>
@@ -121,7 +124,7 @@ test('collectives give every member the same values in rank order, for small and
       null,
       null,
     ]);
-    // Not commutative: only rank order gives this.
+    // Concatenation is not commutative, so this checks that values are reduced in rank order.
     const joined = await each(cluster, (member) =>
       member.allreduce(`${member.rank}`, (left, right) => left + right),
     );
@@ -158,7 +161,7 @@ test('a failed collective reports its reason: timeout, mismatched operation or c
     const claim = first.claim({ signal: waiting.signal });
     waiting.abort(reason);
     await assert.rejects(claim, (error) => error === reason);
-    // A claim that nobody waits for any more keeps nothing.
+    // The cancelled claim must not take the next item.
     await second.publish({ name: 'late', content: 'late' });
     const item = await second.claim();
     assert.equal(item?.name, 'late');
@@ -261,7 +264,10 @@ interface Sent {
   readonly index: number;
 }
 
-/** Everybody sends to everybody, in an order of his own; what each receives, in his order. */
+/**
+ * Makes every member send messages to every member concurrently. Returns the messages of each rank,
+ * in the order received.
+ */
 const talk = async (seed: number): Promise<Map<number, Sent[]>> => {
   const masters = 2 + (seed % 3);
   const count = 6;
@@ -275,7 +281,8 @@ const talk = async (seed: number): Promise<Map<number, Sent[]>> => {
         const sending = Array.from({ length: masters }, (_, to) => to).flatMap((to) =>
           Array.from({ length: count }, (__, index) => {
             const tag = random.below(2);
-            // A large one goes another way than a small one that follows, and takes longer.
+            // Large messages take a slower path, which gives later small messages a chance to
+            // overtake them.
             const padding = 'x'.repeat(random.chance(0.3) ? 20_000 : 0);
             return communicator.send(to, tag, { from: member.rank, tag, index, padding });
           }),
@@ -295,7 +302,7 @@ const talk = async (seed: number): Promise<Map<number, Sent[]>> => {
   return received;
 };
 
-/** Lists of one sender and tag must rise; none twice; all there. */
+/** Asserts that every message arrived exactly once, and in order for each sender and tag. */
 const judge = (received: Map<number, Sent[]>, count: number): void => {
   for (const [rank, messages] of received) {
     const keys = messages.map(({ from, index }) => `${from}.${index}`);
@@ -326,7 +333,7 @@ test('an inbox is bounded, and a sender blocks while it is full', () =>
     assert.ok(first !== undefined && second !== undefined);
     const from = first.communicator();
     const to = second.communicator();
-    // 8 MiB of inbox hold 278 of these.
+    // An inbox of 8 MiB holds 278 of these messages.
     const data = 'x'.repeat(30_000);
     let sent = 0;
     const sending = (async () => {

@@ -1,4 +1,4 @@
-/** The rules of named locks, one at a time, in a simulated cluster. */
+/** Tests the rules of named locks, one at a time, in a simulated cluster. */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { deferred } from '../../src/base/async/queues.ts';

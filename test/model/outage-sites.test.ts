@@ -1,7 +1,7 @@
 /**
- * Finds calls of the ports that bypass the retry policy. A site is a place in the source from which a
- * file call is reached. A job runs again and again until an outage of a whole host has begun at each
- * site. A new call is covered without being listed here, if the job reaches it.
+ * Finds file operations that bypass the retry policy. A simulated job runs repeatedly, until a
+ * host-wide outage has started at each call site in the source. A new call site is covered
+ * automatically, provided that the job reaches it.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,13 +12,22 @@ import { outcomesOf, putInputs } from '../support/simulated.ts';
 
 const ITEMS = 12;
 const TTL_MS = 8_000;
-/** Longer than the immediate and the brief retries, and shorter than a master's patience. */
+/**
+ * Long enough to exhaust the low-level quick retries, but short enough that a master does not give
+ * up.
+ */
 const OUTAGE_MS = 2_000;
-/** Longer than the pause between two retries, so that two outages do not add up. */
+/**
+ * The minimum gap between outages. It exceeds the pause between retries, so that two outages do not
+ * act as one.
+ */
 const RECOVERY_MS = 1_500;
 const PLUMBING = /\/src\/(testing\/sim|base\/async\/(retry-policy|containment|queues|lifetime))\b/;
 
-/** The two innermost callers in the product, so that each user of a shared helper counts. */
+/**
+ * Identifies a call site by its two innermost stack frames in src, so that each caller of a shared
+ * helper counts separately.
+ */
 const currentSite = (): string => {
   const { prepareStackTrace, stackTraceLimit } = Error;
   Object.assign(Error, {
@@ -36,7 +45,10 @@ const currentSite = (): string => {
     .join(' from ');
 };
 
-/** Two founders and a joiner. The job has a failed attempt, compactions and renewals of the proof. */
+/**
+ * Starts two masters and a later joiner. The job includes a failed attempt, ledger compactions and
+ * proof renewals.
+ */
 const runJob = async (world: SimulatedWorld): Promise<Started[]> => {
   putInputs(world, ITEMS);
   const start = (client: number, options: object): Started =>
@@ -69,7 +81,10 @@ interface Outage {
   readonly client: number;
 }
 
-/** Runs the job. An outage begins at each site that `takes` accepts, unless one has just ended. */
+/**
+ * Runs the job, and starts an outage at each site that `takes` accepts, unless another outage has
+ * just ended.
+ */
 const run = (lastsMs: number, takes: (outage: Outage) => boolean) =>
   simulate({ seed: 1, clients: 3 }, async (world) => {
     const outages: Outage[] = [];
@@ -88,12 +103,15 @@ const run = (lastsMs: number, takes: (outage: Outage) => boolean) =>
     };
     const outcomes = await outcomesOf(await runJob(world));
     const about = JSON.stringify([outages, outcomes.map(({ error }) => error)]);
-    // One item leaves nothing, and so has no record.
+    // One item produces no output, so it has no result file.
     assert.equal(published(world).length, ITEMS - 1, about);
     return { statuses: outcomes.map(({ exitCode }) => exitCode), outages, about };
   });
 
-/** Accepts every `step`th site once; in the long form once for root, for a founder and for a joiner. */
+/**
+ * Returns a filter that accepts every `step`th site once. With FLOCKSTEP_TEST_LONG=1, sites are
+ * counted separately for root, the other initial master and the joiner.
+ */
 const eachSiteOnce = (struck: Set<string>, step = 1): ((outage: Outage) => boolean) => {
   return ({ site, client }) => {
     const key = isLong ? `${client} ${site}` : site;

@@ -1,4 +1,7 @@
-/** Root's overview of a job, as somebody reads it who is no master. */
+/**
+ * Tests the overview, the summary of a job that root publishes, as read by a process that is not a
+ * master.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { latestView } from '../../src/coordinator/members/stored-view.ts';
@@ -68,7 +71,7 @@ test('root promptly updates the job overview when it lengthens its heartbeat int
     };
     await world.sleep(quickUntilMs - 100);
     assert.equal(await reportedMs(), 250);
-    // Root turns so often, at least.
+    // Long enough for root's main loop to run at least once.
     await world.sleep(1_700);
     assert.equal(await reportedMs(), TTL_MS / 8);
     await exit;

@@ -1,4 +1,7 @@
-/** A member gets its own large value from memory, as a copy that only the result has. */
+/**
+ * Tests that a collective returns a member's own large value as a private in-memory copy, instead
+ * of reading it from a file.
+ */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
@@ -89,7 +92,8 @@ for (const masters of [2, 3])
   test(`allreduce with ${masters} members is correct even if the program or the reducer mutates its arrays`, async (context) => {
     const cluster = await startCluster({ masters });
     context.after(() => cluster.close());
-    // In isolation on rank 0, this one fails only after it has changed its argument.
+    // When rank 0 runs this reducer in isolation, it fails, but only after it has mutated its
+    // argument.
     const doubleAndAdd = (left: Float64Array, right: Float64Array): Float64Array => {
       left.set(left.map((each) => 2 * each));
       return addInPlace(left, right);

@@ -1,6 +1,6 @@
 /**
- * Two sides of a view that do not see each other's files for a while, each with hosts of its own. The
- * server still decides who links a name first, so one side at most goes on.
+ * Tests a partition in which two sets of hosts temporarily cannot see each other's files. The
+ * server still decides which link of a name succeeds, so at most one side continues.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -14,18 +14,18 @@ const SEEDS = isLong ? [1, 2] : [1];
 const TTL_MS = 6_000;
 const DEPTH = 6;
 const ITEMS = 2 ** DEPTH - 1;
-/** Masters of either side, each on a host of its own. */
+/** The ranks on each side of the partition. Every master has its own host. */
 const SIDE = [0, 1];
 const OTHER = [2, 3];
-/** From the end of the partition, or from when one side was lost, to the end of the last master. */
+/** How long the last master may take to exit after the partition heals or one side is dropped. */
 const ENDING_MS_MAX = 60_000;
 
 interface Ending {
   readonly ends: readonly string[];
   readonly views: number;
-  /** Every view has all masters. */
+  /** True if every view contains all masters. */
   readonly areAllIn: boolean;
-  /** The first ranks of the masters that were never dropped. */
+  /** The initial ranks of the masters that were never dropped. */
   readonly kept: readonly number[];
   readonly isComplete: boolean;
 }

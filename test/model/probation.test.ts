@@ -1,4 +1,7 @@
-/** A joiner proves its lock against root before a view names it; a bad one is refused alone. */
+/**
+ * Tests probation: a joiner runs a lock proof with root before it is admitted to a view. If that
+ * proof fails, only the joiner exits.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -62,7 +65,7 @@ class Job {
     return this.world.files.paths().filter((path) => path.includes('probation'));
   }
 
-  /** The members finish the job, and no command was started twice. */
+  /** Asserts that the existing members finish the job without starting any command twice. */
   async assertUntouched(): Promise<void> {
     for (const { exit } of this.members) assert.equal(outcomeOf(await exit).error, null);
     assert.deepEqual([this.starts, published(this.world).length], [ITEMS, ITEMS]);

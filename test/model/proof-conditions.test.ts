@@ -1,6 +1,7 @@
 /**
- * P-41, P-47 and P-39: each condition of the proof decides a scenario of its own. A mutant wraps the
- * proof's ports so that one condition is missing, and the scenario must then end differently.
+ * Checks that each condition of the lock proof is necessary (P-41, P-47 and P-39). Each has a
+ * scenario whose outcome depends on it, and a mutant that disables it by wrapping the proof's I/O.
+ * The mutant must change the outcome.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -17,7 +18,7 @@ interface Case {
   readonly condition: string;
   readonly masters: readonly MasterPlan[];
   readonly generation?: bigint;
-  /** The error of master 0; empty for a verified lock. */
+  /** The expected error on master 0, which is empty if the lock is verified. */
   readonly error: RegExp;
   readonly mutant: Mutant;
 }
@@ -26,7 +27,9 @@ const CLIENTS = ['a', 'b', 'c'];
 
 const all = (faults: Faults): MasterPlan[] => CLIENTS.map((client) => ({ client, faults }));
 
-/** One client grants itself the lock of file 1, and the server believes it. */
+/**
+ * Makes the client of this rank grant itself the lock on file 1, even if another client holds it.
+ */
 const grantingFile1 = (rank: number): MasterPlan[] =>
   CLIENTS.map((client, each) => ({
     client,
@@ -93,7 +96,8 @@ const CASES: readonly Case[] = [
     }),
   },
   {
-    // These caches expire while the locks are tried.
+    // These caches expire during the lock attempts, so a nonce written too early would not reveal
+    // them.
     condition: 'the nonce is written just before the release',
     masters: all({ staleReopen: 1_500, staleListing: 1_500, lockTakesMs: 1_000 }),
     error: /data was not current/,

@@ -1,4 +1,7 @@
-/** Each proof records how long the clients took to see a holder's write, on root's clock alone. */
+/**
+ * Tests that each proof records how long the clients took to see a lock holder's write, using only
+ * root's clock.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
@@ -14,7 +17,7 @@ import { startMaster, type Started } from './cluster.ts';
 
 const OPTIONS = { renewIntervalMs: 1_000, memberTtlMs: 30_000, feedback: false, timeoutMs: 0 };
 
-/** A client that shows each change of a register only `lagMs()` after it first could. */
+/** Makes a client see each change to a master's register (state file) `lagMs()` late. */
 const lagging = (ports: MasterPorts, lagMs: () => number): MasterPorts => {
   const { directory, clock } = ports;
   const readings = new Map<string, { atMs: number; bytes: Uint8Array | null }[]>();
@@ -78,7 +81,7 @@ for (const slow of [2, 0])
       lagMs = 600;
       await renew(world, masters, 2);
       const { clients, areAll } = slowClientsOf(recent()) ?? assert.fail('no client is slow');
-      // Root measures, so if it is slow itself, all others seem to be.
+      // Root takes the measurements, so if root itself is slow, all other clients appear slow.
       assert.deepEqual(
         clients.map(({ rank }) => rank).toSorted((a, b) => a - b),
         slow === 0 ? [1, 2] : [slow],

@@ -1,4 +1,7 @@
-/** Whole masters that only qualify the lock, in the simulated world: all of them end alike. */
+/**
+ * Tests simulated masters that only prove the lock, as `flockstep qualify` does. All of them must
+ * reach the same outcome.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
@@ -88,7 +91,8 @@ test('qualify on two clients succeeds on every master and records each proof onc
       assert.equal(summary.facts.size, 3);
       assert.equal(summary.facts.get(1)?.host, 'host-1');
       assert.equal(summary.visibility?.verdict, 'seen');
-      // Each of three kinds from each of two representatives to the other one.
+      // Three kinds of measurement, in both directions between the two masters that represent their
+      // clients.
       assert.equal(summary.visibility?.measurements.length, 6);
     }
     for (const { events } of masters) {

@@ -1,6 +1,6 @@
 /**
- * How soon masters that have waited for long hear of each other, each on a client of its own: a stop, a leave, a
- * join, the end of the last item, a death. In virtual time; what a file system adds is not in it.
+ * Measures how quickly long-idle masters on separate clients react to a stop, a leave, a join, the
+ * end of the last item, and a death. Uses virtual time, and excludes file system delays.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -11,7 +11,7 @@ import { isLong } from '../support/long.ts';
 
 const MASTERS = 3;
 const TTL_MS = 30_000;
-/** For so long the one command has run, and nothing else was there to do. */
+/** How long the masters idle, with only one command running, before the event. */
 const QUIET_MS = 100_000;
 const ROUNDS = isLong ? 4 : 2;
 
@@ -21,7 +21,10 @@ interface Scene {
   readonly start: (options: Partial<MasterOptions>) => Started;
 }
 
-/** Milliseconds that `act` takes to be followed by what it waits for, in several rounds. */
+/**
+ * Returns, for each of several rounds, the milliseconds from `act` until the condition that it
+ * returns is true.
+ */
 const times = async (
   commandMs: number,
   act: (scene: Scene) => Promise<() => boolean>,

@@ -1,4 +1,6 @@
-/** A master that was dropped joins again as a new incarnation, or ends with the job's own result. */
+/**
+ * Tests that a dropped master either rejoins under a new ID, or exits with the job's final result.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -12,7 +14,7 @@ interface Plan {
   readonly items: number;
   readonly commandMs?: number;
   readonly options?: Partial<MasterOptions>;
-  /** The rank of the master that sleeps. */
+  /** The rank of the master that stalls. */
   readonly sleeper?: number;
   readonly exitStatus?: number;
 }

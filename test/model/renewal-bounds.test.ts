@@ -1,4 +1,7 @@
-/** How soon masters stop after the faults that test/fault/renewal-*.test.ts do to real ones. */
+/**
+ * Measures how quickly simulated masters stop after the faults that test/fault/renewal-*.test.ts
+ * inject into real ones.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
@@ -13,13 +16,15 @@ import { outcomesOf, putInputs } from '../support/simulated.ts';
 import { startMasters } from './cluster.ts';
 
 const options = { renewIntervalMs: 400, renewJitter: 0.1, memberTtlMs: 12_000, feedback: false };
-/** The longest interval, the deadline of a generation, and two seconds for all masters to end. */
+/**
+ * The longest renewal interval, plus the proof's timeout, plus two seconds for all masters to exit.
+ */
 const BOUND_MS =
   options.renewIntervalMs * (1 + options.renewJitter) + options.memberTtlMs / 3 + 2_000;
-/** The descriptor of a call that hangs is given up after this time. */
+/** How long a master waits before abandoning the descriptor of a hung lock call. */
 const CLOSE_GRACE_MS = 1_000;
 
-/** `root` is the state root of the epoch. */
+/** Injects a fault. `root` is the epoch's subdirectory of the coordination directory. */
 type Strike = (world: SimulatedWorld, root: string) => void;
 
 const locks =

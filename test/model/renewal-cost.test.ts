@@ -1,14 +1,15 @@
 /**
- * What one generation costs in calls on files, counted and not timed: a constant number of phases, in each of
- * which a master writes its register once, and root looks at each peer. Only the locks grow with the clients.
+ * Counts the file operations of one lock proof (generation), for M masters and H lock holders. A
+ * proof has a fixed number of phases. In each, every master writes its register (state file) once,
+ * and root reads each peer's. Only the lock calls grow with the number of clients.
  *
- *   peer:      register writes = phases, reads of news <= 2 phases
- *   root:      register writes = phases + the request, reads <= 2 phases x (M - 1)
- *   lock calls: 3 H + 11 on every master at most (here M = H): each lock is opened, tried and closed
- *   nonce files: at most 9 calls, whatever M and H
+ *   peer:        register writes = phases; reads <= 2 x phases
+ *   root:        register writes = phases + 1 request; reads <= 2 x phases x (M - 1)
+ *   lock calls:  at most 3 H + 11 per master (here M = H), to open, try and close each lock
+ *   nonce files: at most 9 calls, for any M and H
  *
- * A wait polls: reads are counted as those that yielded something new, which is what a file system
- * without delay would cost. How often a waiter polls in vain is a matter of the wakeup, not of M.
+ * Only reads that return new data are counted, which gives the cost on a file system without
+ * delays. The number of unsuccessful polls depends on the wake-up mechanism, not on M.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -42,7 +43,7 @@ const zero = (): Counts => ({
   other: 0,
 });
 
-/** Counts while it is on; passes everything through. */
+/** Wraps a master's directory and locks, and counts their calls while `isOn` is set. */
 class Counter {
   counts = zero();
   isReady = false;
@@ -60,7 +61,10 @@ class Counter {
     return !isSame;
   }
 
-  /** Root's part begins with its request, a peer's with its word in the first phase. */
+  /**
+   * Starts counting when this master enters the proof: root when it writes its request, and a peer
+   * when it writes its message for the first phase.
+   */
   private begins(line: Uint8Array): void {
     if (!this.isReady || this.isOn) return;
     const text = Buffer.from(line).toString('utf8');
@@ -135,7 +139,7 @@ class Counter {
   }
 }
 
-/** Counts of each rank over generation 2 of a job whose commands only sleep. */
+/** Returns each rank's counts for generation 2 of a job whose commands only sleep. */
 const generationOf = async (size: number): Promise<Counts[]> =>
   simulate({ seed: 11, clients: size }, async (world) => {
     putInputs(world, 2 * size);
@@ -180,7 +184,7 @@ const generationOf = async (size: number): Promise<Counts[]> =>
     return counters.map(({ counts }) => counts);
   });
 
-/** Heartbeats, and the main loop's own looks, that fall into the generation. */
+/** An allowance for heartbeats and main-loop polls that happen during the proof. */
 const SLACK = 10;
 
 const SIZES = [2, 4, 8, ...inLongForm(16)];

@@ -1,4 +1,7 @@
-/** Whole masters renew the lock's proof while they work; its loss stops all of them alike. */
+/**
+ * Tests that simulated masters renew the lock proof while they work, and that a failed renewal
+ * stops them all in the same way.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -18,7 +21,7 @@ import { GRANTED_TWICE, LOCK_HANGS } from '../support/lock-failures.ts';
 import { outcomeOf, startMasters, type Started } from './cluster.ts';
 import { putInputs, outcomesOf } from '../support/simulated.ts';
 
-/** `count` items of `durationMs`; nothing is produced. */
+/** Returns a command that takes `durationMs` and produces no output. */
 const slow =
   (durationMs: number): SimulatedCommand =>
   () => ({ durationMs });
@@ -32,9 +35,9 @@ const metricsOf = ({ events }: Started) => {
 };
 
 const options = { renewIntervalMs: 200, memberTtlMs: 3_000, feedback: false };
-/** T = min(cluster timeout, lease TTL / 3). */
+/** The renewal timeout: min(cluster timeout, member TTL / 3). */
 const TIMEOUT_MS = 1_000;
-/** That of simulated masters. */
+/** The default cluster timeout of simulated masters. */
 const CLUSTER_TIMEOUT_MS = 20_000;
 
 test('the proof is renewed while commands run, and every master reports the same renewal count', async () => {
@@ -84,7 +87,10 @@ test('renewal statistics are reported once after a view change, with earlier vie
   });
 });
 
-/** As a release before wrote it once for each epoch, to hold every later run to it. */
+/**
+ * Builds the manifest that an earlier release wrote once per epoch, to force later runs to use the
+ * same renewal settings.
+ */
 const oldManifest = (epoch: string): Uint8Array => {
   const timing = { intervalSeconds: 7, timeoutSeconds: 1, jitterFraction: 0.25 };
   const fingerprint = configurationFingerprint(epoch, timing);
@@ -163,7 +169,7 @@ const FAULTS: readonly (readonly [string, LockMode, RegExp])[] = [
 for (const [name, mode, text] of FAULTS) {
   test(`all masters exit with 70 and report matching counts when the lock breaks mid-run (${name})`, async () => {
     const breakAtMs = 2_500;
-    // Only the lock that the proof is about; the ledger's short locks stay honest.
+    // Break only the proof's lock. The ledger's short-lived locks keep working.
     const locks = [{ mode, path: 'epochs/', fromMs: breakAtMs }];
     await simulate({ seed: 7, clients: 2, faults: { locks } }, async (world) => {
       putInputs(world, 40);
@@ -180,9 +186,11 @@ for (const [name, mode, text] of FAULTS) {
         [second?.generation, second?.attempts, second?.successes, second?.failures],
       );
       assert.equal(first?.failures, 1);
-      // The others hear of it with a heartbeat, before and after the view changes.
+      // Allow for heartbeats to carry the failure to the other masters, both before and after the
+      // view change.
       const hearingMs = options.renewIntervalMs * 1.1 + TIMEOUT_MS + 2_500;
-      // A master whose lock call hangs may seem silent. Then the first proof of a new view fails.
+      // A master whose lock call hangs may appear unresponsive. The failure then occurs in the
+      // first proof of a new view.
       const hasNewView = masters[0]?.events.some((each) => each.kind === 'view' && each.view > 1);
       const boundMs = hearingMs + (mode === 'hang' && hasNewView ? CLUSTER_TIMEOUT_MS : 0);
       assert.ok(endedAtMs - breakAtMs <= boundMs, `${endedAtMs - breakAtMs} ms, bound ${boundMs}`);
@@ -193,14 +201,16 @@ for (const [name, mode, text] of FAULTS) {
 test('a renewal that fails to start in time still records evidence', async () => {
   await simulate({ seed: 8, clients: 2 }, async (world) => {
     putInputs(world, 40);
-    // Where members may change, the view would be suspended and the lock proved in another one.
+    // Use fail-fast, because otherwise the survivor would suspend the view and prove the lock in a
+    // new one.
     const fast = { ...options, failFast: true };
     const [root, peer] = startMasters(world, 2, { command: slow(1_000), options: fast });
     assert.ok(root && peer);
     const renewed = (): number => root.events.filter(({ kind }) => kind === 'renewed').length;
     await world.until(() => renewed() === 2, 10_000, 'two renewals');
     await world.sleep(50);
-    // Nobody asks for the next generation: the proof runs out before the root counts as lost.
+    // Without root, no master starts the next renewal, so the proof expires before root is presumed
+    // dead.
     root.master.kill();
     const outcome = outcomeOf(await peer.exit);
     assert.equal(outcome.exitCode, 70);

@@ -1,4 +1,4 @@
-/** What masters report about their renewals and calls, and when root begins no renewal. */
+/** Tests what masters report about their renewals and calls, and when root skips a renewal. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Calls } from '../../src/coordinator/rpc/index.ts';
@@ -17,7 +17,7 @@ import { putInputs } from '../support/simulated.ts';
 import { defaults, outcomeOf } from './cluster.ts';
 
 const TIMING = { renewIntervalMs: 2_000, renewJitter: 0, memberTtlMs: 30_000 };
-/** A third of the member TTL. */
+/** The renewal timeout, which is a third of the member TTL. */
 const DEADLINE_MS = 10_000;
 
 /** Starts masters whose commands outlast each test. */

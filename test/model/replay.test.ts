@@ -1,6 +1,7 @@
 /**
- * A master dies after it has committed a result with children, and before they are items. The survivor
- * replays the commit within the same run, so no new selection finds the children instead.
+ * Tests a master that dies after committing a result, but before adding the result's output files
+ * (children) as new items. The survivor must add them by replaying the commit, because within the
+ * same run no new selection would find them.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -11,7 +12,8 @@ import { outcomeOf, startMaster, type Started } from './cluster.ts';
 
 const textOf = (input: Uint8Array): string => Buffer.from(input).toString('utf8');
 
-// The ledger holds a short record itself. A long one is read from the stage.
+// Test both sizes: a short result record is stored in the ledger, while a long one is read from the
+// attempt's staging directory.
 for (const children of [2, 200])
   test(`the survivor adopts the ${children} children of a result that a killed master committed`, () =>
     simulate({ seed: children, clients: 2 }, async (world) => {

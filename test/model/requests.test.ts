@@ -1,6 +1,7 @@
 /**
- * The exit status of each steering command against its effect. `finish` judges each history with
- * test/support/requests-judge.ts. The directed cases reach races that seeds meet only rarely.
+ * Checks that the exit status of each request command (`stop`, `pause`, `cancel` and so on) matches
+ * its effect. `finish` checks each history with test/support/requests-judge.ts. Targeted cases
+ * cover races that random seeds rarely reach.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -50,7 +51,9 @@ const inJob = (plan: Partial<JobPlan>, body: (job: SteeredJob) => Promise<void>)
 const statusOf = async (job: SteeredJob, intent: Intent): Promise<unknown> =>
   (await job.startCommand(2, intent).ended).end?.status;
 
-/** Leaves a job with open items, whose master has said that it has ended. */
+/**
+ * Runs and stops a job, leaving it with unfinished items and a master that has announced its exit.
+ */
 const runAndStop = async (job: SteeredJob): Promise<void> => {
   const { ended } = job.startMaster(0);
   await job.until('a start', () => job.history.starts.length > 0);
@@ -59,7 +62,10 @@ const runAndStop = async (job: SteeredJob): Promise<void> => {
   await job.world.sleep(TTL_MS);
 };
 
-/** Runs `attempt` for one point after the other, until its trouble no longer strikes. */
+/**
+ * Calls `attempt` with each fault point in turn, until it returns false because the point was not
+ * reached.
+ */
 const atEachPoint = async (attempt: (point: number) => Promise<boolean>): Promise<void> => {
   for (let point = 0; await attempt(point);) point += 1;
 };
@@ -148,7 +154,7 @@ test(
     await untilFailed(job);
     const isReopened = (item: string): boolean =>
       history.steps.get(item)?.some(({ kind }) => kind === 'again') === true;
-    // Root never records that the request is complete.
+    // Prevent root from recording that the request is complete.
     const { directory } = root.ports;
     const createOnce = directory.createOnce.bind(directory);
     directory.createOnce = (path, bytes, options) =>

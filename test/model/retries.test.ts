@@ -1,4 +1,7 @@
-/** Retries by cause, their waits and their growing limits, with whole masters in virtual time. */
+/**
+ * Tests retries for each cause of failure, including their delays and increasing resource limits,
+ * with simulated masters in virtual time.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';

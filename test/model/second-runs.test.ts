@@ -1,4 +1,7 @@
-/** Seeded sequences of changes and runs against a model of the manual, with masters in one process. */
+/**
+ * Checks seeded random sequences of changes and reruns against a model of the behaviour that the
+ * manual describes. All masters run in one process.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

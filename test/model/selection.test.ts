@@ -1,4 +1,7 @@
-/** A resumed exploration whose masters die while they select the descendants of their inputs. */
+/**
+ * Tests a resumed exploration whose masters die while they add the descendants of their inputs to
+ * the selection.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';

@@ -1,9 +1,11 @@
 /**
- * Outages of the file server, with default timing. Each begins at a random file call, so that some
- * interrupt a proof or a commit. `startMaster` checks that every publication has a valid proof.
+ * Simulates file server outages with the default timing. Each starts at a random file call, so that
+ * some interrupt a proof or a commit. `startMaster` checks that every publication has a valid
+ * proof.
  *
- * Not simulated: the worker host. These tests check the permits that it would get, and
- * process/host/run-permit checks what it does with them.
+ * The worker host, the child process that runs commands, is not simulated. It lets commands run
+ * only while it has a time-limited permit from its master. These tests check the permits that are
+ * issued, and process/host/run-permit checks their effect.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -33,7 +35,7 @@ class Site {
   readonly starts: { readonly item: string; readonly atMs: number }[] = [];
   readonly permits: Permit[] = [];
   locksHangUntilMs = 0;
-  /** Called before each register write and each synchronous read. */
+  /** Called before each write of a master's register (state file) and each synchronous read. */
   onCall = (_host: number, _isWrite: boolean): void => {};
   readonly world: SimulatedWorld;
   readonly random: SeededRandom;
@@ -82,7 +84,7 @@ class Site {
       workers: (epoch, incarnation) =>
         overriding(ports.workers(epoch, incarnation), {
           permitRunning: (forMs) => {
-            // A blocking call moves the master's clock ahead of the world's.
+            // Use the master's clock, because a blocking call moves it ahead of the simulation's.
             const untilMs = ports.clock.now() - clockOriginMs + forMs;
             this.permits.push({ incarnation, untilMs });
           },
@@ -90,7 +92,10 @@ class Site {
     };
   }
 
-  /** As in the grace period of an NFS server, a request for a new lock waits. */
+  /**
+   * Makes lock requests wait until `locksHangUntilMs`, as they do during an NFS server's grace
+   * period.
+   */
   private wrapLocks({ locks, clock }: MasterPorts): MasterPorts['locks'] {
     const afterGrace = async <T>(request: () => Promise<T>): Promise<T> => {
       const answer = await request();

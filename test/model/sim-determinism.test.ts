@@ -1,4 +1,7 @@
-/** One seed is one run: whole masters under drawn faults, byte for byte. */
+/**
+ * Tests that the simulation is deterministic: with the same seed, masters under random faults
+ * produce a byte-identical trace.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

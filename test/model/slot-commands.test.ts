@@ -1,8 +1,10 @@
 /**
- * Random commands against the pure replier and its journal, with crashes at named points, beside a
- * model written from the rules alone. FLOCKSTEP_SEEDS sets how many runs; the long form has 20 000.
+ * Tests the pure logic and journal of the replier (the callee of remote calls) with random actions
+ * and crashes at named points. Results are compared with a model written only from the protocol
+ * rules. FLOCKSTEP_SEEDS sets the number of runs, which is 20 000 with FLOCKSTEP_TEST_LONG=1.
  *
- * A failure names seed and path, and the shortest list of commands that still fails.
+ * On failure, fast-check prints its seed and path, and the shortest list of actions that still
+ * fails.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -19,7 +21,7 @@ const fault: fc.Arbitrary<Fault> = fc.record({
   point: fc.constantFrom(...POINTS),
   moment: fc.constantFrom(...MOMENTS),
 });
-/** The first one hits the command, the others its recovery. */
+/** The first fault interrupts the action itself, and the others interrupt recovery. */
 const faults = fc.oneof(
   { weight: 3, arbitrary: fc.constant([]) },
   { weight: 2, arbitrary: fc.array(fault, { minLength: 1, maxLength: 3 }) },
@@ -116,9 +118,10 @@ const base: SendAction = {
   faults: [],
 };
 
-/** What was found once. */
+/** Regression cases found by earlier random runs. */
 const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
-  // An acknowledgement that hides what is out above: the intent of an effect outside has to stay.
+  // The caller acknowledges a lower slot limit while a call on a higher slot is still running. The
+  // record that this call has started an `outside` effect must survive.
   [
     'reanimate',
     [
@@ -129,7 +132,7 @@ const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
       { ...base, slot: 2, relation: 'last' },
     ],
   ],
-  // A lease runs out while an effect that was committed is on its way.
+  // A lease expires while a committed effect is still being applied.
   [
     'reanimate',
     [
@@ -140,7 +143,7 @@ const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
   ],
 ];
 
-/** All that a request can meet: a campaign that leaves one out says nothing about it. */
+/** Every possible outcome of a request. The runs must reach them all, or some would go untested. */
 const REACHED = [
   'execute',
   'replay',

@@ -1,9 +1,9 @@
 /**
- * The replier at work under every order of its waits that fast-check thinks of: two slots of a correct
- * requester, each call seen twice in each listing and put again while it is executed. Finds what
- * happens when another request comes in between two waits.
+ * Finds races in the replier (the callee of remote calls) by letting fast-check choose the order in
+ * which its awaited operations complete. A correct caller uses two slots. Each call appears twice
+ * in every listing, and is resent while it executes.
  *
- * FLOCKSTEP_SEEDS sets how many orders; the long form has 5000.
+ * FLOCKSTEP_SEEDS sets the number of orderings, which is 5000 with FLOCKSTEP_TEST_LONG=1.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -38,7 +38,7 @@ class Scene {
   readonly mail: ScheduledMail;
   readonly journal: ScheduledJournal;
   readonly replier: Replier;
-  /** By mark: how often the effect happened. */
+  /** How many times each effect happened, by mark (the unique ID of a call's step). */
   readonly effects = new Map<string, number>();
   readonly #schedule: (label: string) => Promise<void>;
   readonly #bodies = new Map<string, string>();
@@ -66,7 +66,10 @@ class Scene {
     });
   }
 
-  /** What is found inside of the replier's own waits must not get lost in its handling of errors. */
+  /**
+   * Runs a check and saves its error, which the replier's own error handling would otherwise
+   * swallow.
+   */
   #watch(look: () => void): void {
     try {
       look();
@@ -124,7 +127,10 @@ class Scene {
     ];
   }
 
-  /** Checks a reply at the moment at which it can be seen: its work is durable, and it is the only one. */
+  /**
+   * Checks a reply as soon as it becomes visible: its effects must be durable, and it must equal
+   * any earlier reply to the same request.
+   */
   #replied(name: string, text: string): void {
     const opened = parseSealedReply(text);
     assert.ok(opened.ok && opened.value.body !== null);
@@ -136,7 +142,8 @@ class Scene {
     if (place?.kind !== 'slot') return;
     const slot = this.journal.tableOf(reduce).sessions.get(place.session)?.slots[place.slot];
     assert.ok(slot !== undefined);
-    // A reply that is put again may be overtaken by the next request, whose intent is then there.
+    // By the time a reply is republished, the slot may already record the start of the next
+    // request.
     const isOvertaken = slot.sequence === place.sequence + 1;
     const isDone = slot.sequence === place.sequence && slot.state === 'done';
     assert.ok(isDone || isOvertaken, `acknowledged means durable: ${JSON.stringify(slot)}`);
@@ -146,10 +153,10 @@ class Scene {
     return callOf(steps, REQUESTER, ++this.#number);
   }
 
-  /** One turn: the replier looks, or something that was awaited comes. */
+  /** Runs one scheduler step, which either polls the replier or completes an awaited operation. */
   async turn(scheduler: fc.Scheduler, look: () => void): Promise<void> {
     this.#nowMs += TICK_MS;
-    // Two that look are always on their way, as two workers would be.
+    // Always keep two polls scheduled, to simulate two concurrent workers.
     for (; this.#looking < 2; this.#looking++)
       void scheduler.schedule(Promise.resolve(), 'poll').then(() => {
         this.#looking--;
@@ -181,7 +188,7 @@ class Scene {
 const resultOf = (reply: Reply | undefined): Record<string, unknown> =>
   (reply?.body as ReplyBody | null | undefined)?.results[0]?.result as Record<string, unknown>;
 
-/** Two identical creations of one session, taken up together. */
+/** Opens a session by sending two identical `create-session` requests at the same time. */
 const openSession = async (scheduler: fc.Scheduler, scene: Scene): Promise<string> => {
   const nameOf = (number: number): string =>
     mailNameText({ kind: 'opening', tag: 'c'.repeat(32), number });
@@ -208,7 +215,10 @@ const openSession = async (scheduler: fc.Scheduler, scene: Scene): Promise<strin
   return String(resultOf(first)['session']);
 };
 
-/** A correct requester: the next number of a slot only when the reply is there. */
+/**
+ * Acts as a correct caller, which sends a slot's next call only after the previous reply has
+ * arrived.
+ */
 const play = async (scheduler: fc.Scheduler, scene: Scene, script: Script): Promise<void> => {
   const session = await openSession(scheduler, scene);
   const sent = script.map(() => 0);
@@ -219,7 +229,7 @@ const play = async (scheduler: fc.Scheduler, scene: Scene, script: Script): Prom
     const steps = work.map((step) => ({ step, arguments: { of: place.sequence } }));
     const call = scene.call([{ step: 'sequence', arguments: header }, ...steps]);
     const name = mailNameText({ kind: 'slot', ...place });
-    // A retry under a fresh xid: other bytes, the same work.
+    // A retry gets a new transaction ID (xid), so its bytes differ although its steps are the same.
     if (!isRetry || scene.mail.calls.has(name)) scene.mail.calls.set(name, sealCall(call));
   };
   const nameOf = (slot: number): string =>
@@ -248,7 +258,10 @@ const play = async (scheduler: fc.Scheduler, scene: Scene, script: Script): Prom
   await scene.until(scheduler, isDone, act);
 };
 
-/** `count` after a step that takes time is fine, the other way round is refused: in order, then. */
+/**
+ * Generates the steps of a call. `count` is sorted last, because an asynchronous step after it
+ * would be refused.
+ */
 const works = fc
   .subarray([...NAMES], { minLength: 1, maxLength: 3 })
   .map((names) => names.toSorted((a, b) => Number(a === 'count') - Number(b === 'count')));

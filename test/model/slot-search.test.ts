@@ -1,14 +1,16 @@
 /**
- * Visits every state of two small models of slot tables. Sound variants must show no violation, and each
- * known mistake must show its own. Every verdict comes from the product's `judge`, wrapped for a mistake.
+ * Exhaustively searches two small models of the slot tables that prevent remote calls from running
+ * twice. Correct variants must have no violation, and each deliberate bug must produce its expected
+ * one. All decisions come from the real slot logic, which is wrapped to inject the bugs.
  *
- * - One slot: two sessions of two requests, three operations, two replier crashes (also during recovery),
- *   one lost file and one request file that reappears. Some variants trade one crash for a caller that
- *   gives up, a requester crash or an expired lease.
- * - Two slots: the limit is lowered and raised once, with two operations per slot and no crash.
+ * - One slot: two sessions of two requests, three operations, two callee crashes (also during
+ *   recovery), one lost file and one request file that reappears. Some variants replace one crash
+ *   with a caller that gives up, a caller crash or an expired lease.
+ * - Two slots: the slot limit is lowered and raised once, with two operations per slot and no
+ *   crash.
  *
- * `stuck` is a state from which no fault-free path ends every call. Not modelled: fairness, text, lease
- * times, group commit and the steps of CREATE_SESSION.
+ * A state is `stuck` if no fault-free path from it completes every call. The models omit fairness,
+ * message encoding, lease durations, group commit and the steps of CREATE_SESSION.
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -18,7 +20,7 @@ import { restartModel } from './slots/restart-model.ts';
 import { RESTART_ROWS } from './slots/restart-variants.ts';
 import { search, type Findings } from './slots/search.ts';
 
-/** What a kind of violation is a violation of. */
+/** Maps each kind of violation to the invariant that it breaks. */
 const INVARIANTS: Readonly<Record<string, string>> = {
   'executed twice': 'at most one execution',
   'wrong reply': 'a reply is true',
@@ -39,7 +41,7 @@ const INVARIANTS: Readonly<Record<string, string>> = {
   'record not released': 'every record is released',
 };
 
-/** Every move that a model knows: each must have been made in a search that found nothing. */
+/** All actions of the models. Each must occur in at least one search that finds no violation. */
 const ACTIONS = [
   'new',
   'retry',
@@ -123,7 +125,8 @@ void test('the state search exercises every action and can detect a violation of
 });
 
 void test('the state search reports states from which no good state is reachable without a fault', () => {
-  // 0 -> 1 -> 2 -> 1, 0 -fault-> 3; from 3 only a fault leads on.
+  // The graph is 0 -> 1 -> 2 -> 1, plus state 3, which can be entered (from 0) and left only
+  // through a fault.
   const ways: readonly (readonly [number, number, boolean])[] = [
     [0, 1, false],
     [1, 2, false],

@@ -1,4 +1,7 @@
-/** A proof for which the time was too short says so, and the same job begins with more time. */
+/**
+ * Tests that a lock proof that runs out of time reports a timeout, and that the same job starts
+ * when given more time.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate, type FaultPlan } from '../../src/testing/sim/index.ts';

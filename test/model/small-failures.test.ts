@@ -1,4 +1,7 @@
-/** A failure stays as small as it was: inputs that kill their masters, a host on which nothing works. */
+/**
+ * Tests that local failures do not spread to the rest of a job: inputs that kill their masters, and
+ * a host on which every command fails.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -68,7 +71,7 @@ class Stage {
     return this.executions.filter((execution) => execution.text === text);
   }
 
-  /** What ran on the same master at the same time. */
+  /** Returns the executions that overlapped with `one` on the same master. */
   beside(one: Execution): Execution[] {
     return this.executions.filter(
       (other) =>
@@ -114,7 +117,7 @@ test('a master runs nothing else alongside an item whose two previous masters di
     const command: SimulatedCommand = (input) => {
       const text = Buffer.from(input).toString('utf8');
       if (text.startsWith('child')) return { durationMs: 700 };
-      // More than one master has workers for.
+      // Produce more children than a single master has workers.
       const children = ['a', 'b', 'c', 'd'].map((name) => [name, `child ${name} of ${text}`]);
       return { durationMs: 5_000 + 900 * Number(text), files: Object.fromEntries(children) };
     };
@@ -147,7 +150,7 @@ test('the job finishes although its only master dies repeatedly', () =>
     assert.deepEqual([summary?.done, summary?.failed], [6, 2]);
     for (const { reason } of summary?.failedItems ?? [])
       assert.equal(reason, 'its master died 3 times');
-    // Each may have been in hand when the other one killed the master.
+    // Each deadly item may also have been leased to a master that the other one killed.
     assert.ok(stage.masters.length <= 2 + 3 + 3 + 1, `${stage.masters.length} masters`);
   }));
 
@@ -169,7 +172,7 @@ test('a master whose host lacks the program reports this and backs off without f
     );
     const attempts = stage.executions.filter(({ master }) => master === 1);
     assert.ok(attempts.length >= 5 && attempts.length <= 20, `${attempts.length} attempts`);
-    // What failed there was run elsewhere next.
+    // Each item that failed on the broken host was retried on another one.
     for (const { text } of attempts) assert.notEqual(stage.of(text)[1]?.master, 1);
     const said = stage.masters.map(({ events }) => events.filter(({ kind }) => kind === 'resting'));
     assert.deepEqual(

@@ -1,6 +1,7 @@
 /**
- * What a start of many masters at one moment costs the server, counted and not timed (row 37 of
- * test/fault/field-reports.md: job arrays whose members all begin at once drown what they share).
+ * Counts the file server operations caused by many masters starting at once. This covers row 37 of
+ * test/fault/field-reports.md: job arrays that start simultaneously can overload a shared file
+ * system.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,11 +13,13 @@ import { counting, noCounts, type Counts } from './counting.ts';
 import { isLong } from '../support/long.ts';
 
 const HOSTS = 4;
-/** 64 masters take half a minute of processor time, and say the same. */
+/**
+ * Use fewer masters by default, because 64 take half a minute of CPU time and give the same result.
+ */
 const [FEW, MANY] = isLong ? [16, 64] : [8, 24];
 
 interface Start {
-  /** Of each master, until it knows that the lock is qualified. */
+  /** Each master's operation counts, up to the end of its first lock proof. */
   readonly counts: readonly Counts[];
   readonly elapsedMs: number;
 }
@@ -62,10 +65,12 @@ test('row 37: file operations per master grow at most linearly with the number o
     const text = figures.map((kind) => `${kind} ${most(counts, kind)}`).join(', ');
     context.diagnostic(`${counts.length} masters in ${elapsedMs} ms, at most: ${text}`);
   }
-  // What a master creates, links and locks, and how often it writes, is its own affair, whatever their number.
+  // The number of files that a master creates, links, locks and writes must not depend on the
+  // number of masters.
   assert.ok(most(many.counts, 'changes') <= most(few.counts, 'changes') + 2);
   assert.ok(most(many.counts, 'registerWrites') <= most(few.counts, 'registerWrites') + 8);
-  // Root reads all registers at each look; a peer that does the same is the square that drowns servers.
+  // Root reads every master's register (state file) on each poll. If the peers did too, the load on
+  // the server would be quadratic.
   for (const kind of ['registerReads', 'looks'] as const) {
     const [before, after] = [most(few.counts, kind), most(many.counts, kind)];
     const about = `${kind} grew from ${before} to ${after} for ${MANY / FEW} times the masters`;

@@ -1,6 +1,7 @@
 /**
- * Stored requests for masters that cannot answer at that moment: stalled, without a root, suspended,
- * or not yet members. The user's commands run on a host of their own, with a wall clock of their own.
+ * Tests stop, pause and resume requests to masters that cannot respond immediately, because they
+ * are stalled, have no root, are suspended or have not joined yet. The user's commands run on a
+ * separate host with its own wall clock.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -21,7 +22,7 @@ const SUBMISSION = 'a'.repeat(64);
 type Request = 'stop' | 'pause' | 'resume';
 
 class Job {
-  /** The client of each start of a command. */
+  /** The client on which each command started. */
   readonly starts: number[] = [];
   commandMs = 1_000;
   private readonly world: SimulatedWorld;
@@ -76,7 +77,10 @@ class Job {
     return this.starts.length - before;
   }
 
-  /** No command starts any more. Stopped masters end with 75, and paused ones go on after `resume`. */
+  /**
+   * Asserts that no more commands start, and that stopped masters exit with status 75 while paused
+   * ones continue after `resume`.
+   */
   async assertObeyed(request: Request, masters: readonly Started[], forMs: number): Promise<void> {
     assert.equal(await this.startsWithin(forMs), 0, `commands that began after the ${request}`);
     if (request === 'pause') {
@@ -117,7 +121,7 @@ for (const request of ['stop', 'pause'] as const) {
 
   test(`P-244: a member that wakes from a stall reads a ${request} before it starts a queued item`, () =>
     inJob({ memberTtlMs: 120_000 }, async (job, world) => {
-      // Masters claim quick items ahead.
+      // Use short commands, so that the masters claim items in advance.
       job.commandMs = 60;
       const masters = await job.working(2);
       await world.sleep(10_000);

@@ -1,4 +1,7 @@
-/** Requests of a user to simulated masters: lost replies, a dying root, pauses, and the idle cost afterwards. */
+/**
+ * Tests user requests to simulated masters. Covers lost replies, the death of root, pauses, and the
+ * file operations of idle masters after a request.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { callRoot } from '../../src/coordinator/rpc/outside.ts';
@@ -98,7 +101,10 @@ const resultIn = (answer: CallResult): object => {
   return answer.result;
 };
 
-/** Calls `before` ahead of each file that is created. If it returns false, the file is lost. */
+/**
+ * Wraps a directory to call `before` whenever a file is about to be created. If it returns false,
+ * the file is silently dropped.
+ */
 const intercepting = (inner: SharedDirectory, before: (path: string) => boolean): SharedDirectory =>
   new Proxy(inner, {
     get: (target, name: keyof SharedDirectory) => {
@@ -113,14 +119,20 @@ interface Trouble {
   readonly request: 'add' | 'cancel';
   readonly seed: number;
   readonly lostReplies?: number;
-  /** Root dies before it creates the first file with such a path during the request. */
+  /** Kills root during the request, just before it creates the first file whose path matches. */
   readonly diesBefore?: RegExp;
   readonly diesAfterMs?: number;
-  /** The mutant: the caller sends the request again in a new session, where it is executed again. */
+  /**
+   * Enables a deliberate bug: the caller resends the request in a new session, where it executes
+   * again.
+   */
   readonly isRepeatable?: boolean;
 }
 
-/** Makes one request in this trouble, checks the answer against the ledger, and returns its kind. */
+/**
+ * Makes one request under the given faults, checks the answer against the ledger, and returns the
+ * answer's kind.
+ */
 const requestIn = (trouble: Trouble): Promise<CallResult['kind']> =>
   simulate({ seed: trouble.seed, clients: 4 }, async (world) => {
     let isArmed = false;

@@ -1,4 +1,7 @@
-/** What storms have found once, each by itself. Their seeds are run in storm.test.ts. */
+/**
+ * Focused regression tests for bugs found by storms, the simulations with random kills, stalls and
+ * joins. storm.test.ts runs the original seeds.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../src/base/records/layout.ts';
@@ -35,7 +38,7 @@ const assertDone = (storm: Storm): void => {
   assert.deepEqual([audit.items, audit.results], [ITEMS, ITEMS]);
 };
 
-/** Processes that hold a lock which the masters of a view prove. */
+/** Returns the processes that hold one of the proof locks of this view. */
 const provers = ({ files, locks }: SimulatedWorld, view = 1): string[] => {
   const [epoch = ''] = files.pristineNames(`${SHARED_ROOT}/${layout.epochs}`) ?? [];
   const state = `${SHARED_ROOT}/${layout.state(epoch)}`;
@@ -97,7 +100,7 @@ test('P-192: root can leave although every renewal times out @mutants', () => {
   });
 });
 
-/** Of a view: this master has said that it holds its lock, and does. */
+/** Whether this master holds its proof lock in the given view, and has announced that it does. */
 const holds = (world: SimulatedWorld, { master }: StormMaster, view: number): boolean => {
   const path = `${SHARED_ROOT}/${layout.register(master.ports.incarnation)}`;
   const frame = Buffer.from(world.files.pristine(path) ?? []).toString('utf8');

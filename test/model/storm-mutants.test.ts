@@ -1,4 +1,7 @@
-/** Shows that the simulated storm and the runs with differing listings find deliberate bugs. */
+/**
+ * Checks that two random simulations detect deliberate bugs: storms (random kills, stalls and
+ * joins), and runs whose hosts see different input listings.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
@@ -13,7 +16,7 @@ interface Case {
   readonly command: readonly string[];
   /** A seed that exposes the bug. */
   readonly seed: number;
-  /** Any of the ways in which the bug may be noticed. */
+  /** Matches every message with which the simulation may report the bug. */
   readonly noticed: RegExp;
 }
 
@@ -63,7 +66,9 @@ const CASES: readonly Case[] = [
   },
 ];
 
-/** A change of the product can alter what a seed does. The following seeds are then tried. */
+/**
+ * Also try the following seeds, because a change to flockstep can alter what the stored seed does.
+ */
 const SEEDS = ['--count', '12', '--until-failure'];
 
 for (const { faults, command, seed, noticed } of CASES)

@@ -1,6 +1,8 @@
 /**
- * Storms over simulated masters (test/support/storm-run.ts). For many more seeds:
- * node dist/test/support/storm-main.js --count 1000
+ * Runs storms: simulations in which masters randomly die, stall, join and leave
+ * (test/support/storm-run.ts). To run many more seeds, use
+ *
+ *   node dist/test/support/storm-main.js --count 1000
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -15,13 +17,16 @@ import {
   type Lie,
 } from '../support/storm-run.ts';
 
-/** In these storms something was found once (storm-findings.test.ts has it by itself). */
+/** Seeds that have exposed bugs. storm-findings.test.ts has a focused test for each bug. */
 const FOUND = isLong ? [14, 26, 98, 122] : [14, 98];
 /** The size of the other storms. */
 const SIZE = isLong ? FULL_STORM : SMALL_STORM;
-/** One seed for each way of lying. */
+/** One seed for each kind of broken lock: client-local and always granted. */
 const LIES = [1, 2];
-/** Three clients; a word under a fresh name costs more than one in place. */
+/**
+ * Seeds for storms on three clients where in-place rewrites are delayed. Masters then write each
+ * update to a new file, which is more expensive.
+ */
 const LATE = isLong ? [1, 2] : [1];
 
 const storms = async (

@@ -1,6 +1,7 @@
 /**
- * What root removes in passing of masters that are gone, and what it leaves alone: the records by which
- * a sleeper finds out, members, candidates, and what is decided. [P-147]
+ * Tests root's background cleanup of departed masters' files [P-147]. It must leave the files of
+ * members and joining masters, recorded decisions, and the records from which a stalled master
+ * learns of its eviction.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -12,7 +13,10 @@ import { SHARED_ROOT, simulate, type SimulatedWorld } from '../../src/testing/si
 import { outcomeOf, startMaster, startMasters } from './cluster.ts';
 
 const TTL_MS = 4_000;
-/** Silence of two TTL, a pass that sees it and one that waits its turn. */
+/**
+ * Long enough for two TTLs of silence, one cleanup pass to detect it, and the wait for another
+ * pass.
+ */
 const SWEPT_MS = 2 * TTL_MS + 2 * 10_000 + 2_000;
 
 const shared = (world: SimulatedWorld): string[] =>
@@ -21,7 +25,7 @@ const shared = (world: SimulatedWorld): string[] =>
     .filter((path) => path.startsWith(`${SHARED_ROOT}/`))
     .map((path) => path.slice(SHARED_ROOT.length + 1));
 
-/** Some items that take a moment, and one that lasts. */
+/** Creates five short items and one long one. */
 const put = (world: SimulatedWorld, longMs: number): void => {
   for (let item = 0; item < 6; item += 1)
     world.files.put(`input/${item}`, Buffer.from(item === 0 ? `${longMs} 0` : `500 ${item}`));
@@ -36,7 +40,7 @@ test("P-147 root removes a killed master's coordination and staging files but ke
   simulate({ seed: 1, clients: 3 }, async (world) => {
     put(world, 50_000);
     const masters = startMasters(world, 3, {
-      // Each attempt begins to write something.
+      // Each attempt writes a partial output file when it starts.
       command: (input, { environment: { FLOCKSTEP_OUT: out = '' } }) => {
         const path = out.replace(/^\/simulated\/client-[0-9]+\//, '');
         world.files.put(`${path}/partial`, Buffer.from('p'));

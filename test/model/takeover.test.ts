@@ -1,6 +1,7 @@
 /**
- * How long the death of a master stays unnoticed, and how long until work goes on without it, in virtual
- * time: P-172, P-173, and the bound of docs/reference/timing.md. What a file system adds is not in it.
+ * Measures how long it takes to detect a master's death and to continue without it. Checks P-172,
+ * P-173 and the bound in docs/reference/timing.md. Uses virtual time, and excludes file system
+ * delays.
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -12,11 +13,11 @@ import { isLong } from '../support/long.ts';
 
 const MASTERS = 3;
 const ROUNDS = isLong ? 3 : 1;
-/** Looks at registers, linking a view, and this test's own looks. */
+/** An allowance for reading heartbeats, creating the view, and this test's own polling. */
 const SLACK_MS = 250;
-/** The rounds of one proof, in a world whose calls take a millisecond. */
+/** An allowance for one lock proof when each file call takes a millisecond. */
 const PROOF_MS = 1_000;
-/** A busy master looks at each register once in this part of the TTL. */
+/** How many times per TTL a busy master reads each peer's heartbeat. */
 const LOOKS_IN_TTL = 8;
 
 interface Times {
@@ -68,12 +69,12 @@ const rounds = async (context: TestContext, victim: number, ttlMs: number): Prom
     `next view after ${rangeOf(times, 'seenMs')}, proved after ${rangeOf(times, 'provedMs')}, work goes on after ${rangeOf(times, 'goesOnMs')}`,
   );
   for (const { seenMs, provedMs } of times) {
-    // The TTL counts from the last sign of life.
+    // The TTL counts from the last heartbeat, which precedes the kill.
     const { beatMs } = memberIntervalsFor(ttlMs, false);
     assert.ok(seenMs >= ttlMs - beatMs, 'nobody is dropped before the TTL');
     const lateMs = HEARTBEAT_MS + ttlMs / LOOKS_IN_TTL + SLACK_MS;
     assert.ok(seenMs <= ttlMs + lateMs, `noticed after ${seenMs} ms`);
-    // The other member learns of the view at its next look.
+    // The other member learns of the new view at its next poll.
     const proofMs = ttlMs / LOOKS_IN_TTL + PROOF_MS;
     assert.ok(provedMs <= seenMs + proofMs, `proved ${provedMs - seenMs} ms later`);
   }

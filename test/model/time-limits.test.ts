@@ -1,4 +1,4 @@
-/** Masters with a time limit, such as `--max-time` or the end of a batch job. */
+/** Tests masters that have a time limit, such as `--max-time` or the end of a batch job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -43,7 +43,7 @@ test('P-169: an item that outlasts every allocation eventually fails with a hint
         },
       });
       const outcome = outcomeOf(await exit);
-      // A simulated command ends at once after TERM, so all of its grace must be left.
+      // A simulated command exits immediately on TERM, so the whole grace period must remain.
       assert.ok(world.now - beganMs < maxTime.ms - killGraceMs);
       return outcome;
     };
@@ -109,7 +109,10 @@ test('P-136: killing a master that was asked to leave costs its item no attempt,
   assert.deepEqual(await afterKills(3, () => {}), { done: 0, attempts: [1, 2, 3] });
 });
 
-/** Kills one of two masters. Resolves to whether the ledger has counted that as an announced stop. */
+/**
+ * Kills one of two masters after calling `announce` on it. Resolves to whether the ledger recorded
+ * its death as an announced stop.
+ */
 const countsAsStopped = (announce: (started: Started) => void) =>
   simulate({ seed: 1, clients: 2 }, async (world) => {
     putInputs(world, 2);

@@ -1,4 +1,7 @@
-/** In random histories, selecting an unchanged list at once has the effect of scanning it [P-323]. */
+/**
+ * Checks, over random job histories, that reselecting an unchanged input list in one operation has
+ * the same effect as scanning it item by item [P-323].
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SelectedList } from '../../src/base/ports/inputs.ts';
@@ -35,7 +38,7 @@ const scan = async (selector: Selector, items: readonly NewItem[]): Promise<Sele
   return { selection: selector.selection, count: checksum.count, checksum: checksum.text };
 };
 
-/** Leaves items in every phase, and sometimes adds one that the list lacks. */
+/** Leaves items in every possible state, and sometimes adds an item that is not in the list. */
 const work = async (history: History, ledger: Ledger): Promise<void> => {
   const { world } = history;
   for (const lease of await claimSome(ledger, history.below(6))) {
@@ -82,10 +85,12 @@ test('reselecting an unchanged input list in one operation gives the same ledger
       const run = { view, selection, isNamed: true, ...FILES, ...someRule(history, view) };
       const ledger = world.ledger({ incarnation: incarnationOf(view), shards: SHARDS, ...run });
       await ledger.recover();
-      // Another list or a killed listing selects some items, and leaves the record as it is.
+      // Simulate a different list or an interrupted scan, which selects some items without updating
+      // the record of the last list.
       if (world.chance(0.1)) await scan(ledger.selector, list.slice(0, history.below(3)));
       else {
-        // Root selects the items of `add` first, and a master may join with other inputs.
+        // Other items may be selected first: those from `add` requests, or the inputs of a joining
+        // master.
         if (world.chance(0.3)) await ledger.add([history.someInput(LISTED - 1 + history.below(3))]);
         const expected = await readLedger(JOB, world.ports());
         if (last !== null && (await ledger.selector.reselect(last))) {
@@ -120,7 +125,8 @@ test("an item added late by the previous run's master is not mistaken for part o
     earlier.selector,
     inputs.filter((input) => !late.includes(input)),
   );
-  // The owner of shard 1 has not fenced it yet.
+  // The new owner of shard 1 has not yet written to it, so the previous view's master can still add
+  // items there.
   const members = [incarnationOf(2), incarnationOf(3)];
   const root = world.ledger({
     incarnation: incarnationOf(2),

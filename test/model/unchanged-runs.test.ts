@@ -1,4 +1,4 @@
-/** What whole masters write to the ledger when they run a finished job again. */
+/** Tests what simulated masters write to the ledger when they rerun a finished job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MasterPorts } from '../../src/base/ports/master.ts';
@@ -19,7 +19,7 @@ interface Run {
   readonly masters: readonly Started[];
   /** The inputs whose command has run. */
   readonly ran: readonly string[];
-  /** The keys that the run's transactions name. */
+  /** The item keys that appear in the run's transactions. */
   readonly keys: ReadonlySet<string>;
 }
 

@@ -1,9 +1,14 @@
 /**
- * Every interleaving of three members, two of which may die, that change their view up to three times,
- * with whoever a member wrongly takes for lost, proposals that are carried out late, and views that
- * are read late. Checked: no number has two views; each view follows its predecessor; whoever is
- * dropped never acts once a newer view has acted; and in every state each live member of the latest
- * view can go on by itself, whoever died. [P-170, P-171, P-174]
+ * Explores every interleaving of three members that change their view up to three times [P-170,
+ * P-171, P-174]. Two of them may die, any member may wrongly presume another dead, and both the
+ * creation and the reading of views may be delayed.
+ *
+ * The invariants are:
+ * - No two views have the same number.
+ * - Each view is derived from its predecessor.
+ * - A dropped member never writes to the ledger after a newer view has.
+ * - In every state, each live member of the latest view can make progress alone, regardless of
+ *   which others have died.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -23,9 +28,9 @@ const name = (index: number): string => String(index).repeat(32);
 
 interface Master {
   readonly state: 'live' | 'dead' | 'evicted';
-  /** The view that it believes. */
+  /** The view that this master believes is current. */
   readonly view: number;
-  /** Prepared, and not linked yet. */
+  /** A view that this master has prepared but not yet stored. */
   readonly proposal: View | null;
 }
 
@@ -34,7 +39,9 @@ interface State {
   readonly masters: readonly Master[];
   /** The view of the newest transaction in the ledger. */
   readonly ledger: number;
-  /** Variant: who has announced that it will create the next view. */
+  /**
+   * In the `claims first` variant, the master that has announced that it will create the next view.
+   */
   readonly claim: number | null;
 }
 
@@ -76,7 +83,7 @@ const proposalOf = (before: View, self: number, lost: number): View | null => {
 const replace = <T>(list: readonly T[], index: number, value: T): T[] =>
   list.map((each, at) => (at === index ? value : each));
 
-/** The states after one step, or the statement that does not hold. */
+/** Returns all successor states, or a description of a violated invariant. */
 const stepsOf = (state: State, variant: Variant): State[] | string => {
   const next: State[] = [];
   const { views, masters, ledger, claim } = state;
@@ -86,7 +93,7 @@ const stepsOf = (state: State, variant: Variant): State[] | string => {
     const put = (changes: Partial<Master>, more: Partial<State> = {}): number =>
       next.push({ ...state, ...more, masters: replace(masters, self, { ...master, ...changes }) });
     if (deaths < DEATHS_MAX) put({ state: 'dead', proposal: null });
-    // A look may be late: it shows any newer view that there is.
+    // A read may be stale, so it can return any of the newer views.
     for (let number = master.view + 1; number <= views.length; number++)
       if (names(views[number - 1], self)) put({ view: number, proposal: null });
       else put({ state: 'evicted', proposal: null });
@@ -113,7 +120,7 @@ const stepsOf = (state: State, variant: Variant): State[] | string => {
         put({ proposal: null }, { views: kept, claim: null });
       } else put({ proposal: null });
     }
-    // A transaction: the ledger refuses older views, and whoever is no member.
+    // Try a transaction. The ledger rejects writers from older views, and non-members.
     const admits = variant === 'ledger admits anybody' || master.view >= ledger;
     if (admits) {
       if (!names(views[ledger - 1], self) && master.view <= ledger)
@@ -124,7 +131,7 @@ const stepsOf = (state: State, variant: Variant): State[] | string => {
   return next;
 };
 
-/** Whether this member alone, while nobody else does anything, brings about the next view. */
+/** Whether this member can create the next view while all others do nothing. */
 const canGoOn = (from: State, self: number, variant: Variant): boolean => {
   const open: State[] = [from];
   const seen = new Set<string>([keyOf(from)]);
@@ -145,7 +152,7 @@ const canGoOn = (from: State, self: number, variant: Variant): boolean => {
   return false;
 };
 
-/** Somebody is live in the latest view, somebody else is to be dropped from it, and nobody can. */
+/** Whether some live member of the latest view is unable to drop another member on its own. */
 const isBlocked = (state: State, variant: Variant): boolean => {
   const { views, masters } = state;
   const latest = views.at(-1);

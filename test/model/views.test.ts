@@ -1,6 +1,7 @@
 /**
- * Masters come and go while the job goes on: kills, sleeps shorter and longer than the TTL, joins,
- * leaves, under seeded faults. FLOCKSTEP_SEEDS sets how many seeds; the long form has 1000.
+ * Tests membership changes during a job, under seeded faults: kills, stalls shorter and longer than
+ * the TTL, joins and leaves. FLOCKSTEP_SEEDS sets the number of seeds, which is 1000 with
+ * FLOCKSTEP_TEST_LONG=1.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -25,11 +26,14 @@ import {
 const SEEDS = amount('FLOCKSTEP_SEEDS', 2, 1_000);
 const FIRST = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 1);
 const DEPTH = 6;
-/** Texts of length 1..7 that begin with 1. */
+/** The items are the binary strings of length 1 to 7 that start with 1. */
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 const TTL_MS = 6_000;
 
-/** Nodes of a binary tree, each taking a while; every start is noted in the order of virtual time. */
+/**
+ * Returns a slow command that generates a binary tree of items, and records each start in
+ * `executions`.
+ */
 const slowTree =
   (executions: Execution[], random: SeededRandom): SimulatedCommand =>
   (input, assignment) => {
@@ -66,11 +70,14 @@ const planOf = (seed: number): Plan => {
   return { size, clients, faults, happenings };
 };
 
-/** What may honestly end a master: its own fate, or a world too stale for any proof. */
+/**
+ * Whether a master exited for a legitimate reason: success, its own eviction or departure, or a
+ * file system too stale to pass a proof.
+ */
 const isHonest = ({ exitCode, error }: MasterOutcome): boolean =>
   exitCode === 0 ||
   (exitCode === 75 && ['E_EVICTED', 'E_INTERRUPTED'].includes(error?.code ?? '')) ||
-  // Root went before there was a view.
+  // Root died or left before the first view formed.
   error?.code === 'E_RENDEZVOUS' ||
   /current under/.test(error?.message ?? '');
 
@@ -81,7 +88,10 @@ interface Stage {
   readonly start: (options: Partial<MasterOptions>, client: number) => Started;
 }
 
-/** The first master is spared, so that somebody is there to the end. */
+/**
+ * Applies one membership event. The first master is never a victim, so that one master survives to
+ * the end.
+ */
 const happen = async (stage: Stage, what: Happening, clients: number): Promise<void> => {
   const { masters, random, world } = stage;
   if (what === 'join') {

@@ -1,21 +1,28 @@
 /**
- * Deliberate bugs that the tests must catch. main.ts applies them.
+ * Lists the mutants: deliberate bugs that the tests must catch. main.ts applies them.
  *
- * Each entry pins source text, so add one only for a protocol rule or a guard against data loss.
+ * Each entry depends on exact source text, so add one only for a protocol rule or a guard against
+ * data loss.
  */
 export interface Mutant {
   /** Describes the wrong behaviour. */
   readonly name: string;
-  /** The commit whose fix it reverts. */
+  /** The commit whose fix this mutant reverts. */
   readonly reverts?: string;
-  /** A path below src. */
+  /** The file to modify, relative to src. */
   readonly file: string;
-  /** Occurs exactly once in the file. */
+  /** The text to replace, which must occur exactly once in the file. */
   readonly text: string;
   readonly replacement: string;
-  /** Paths below test, without `.test.ts`. They run in this order until one fails. */
+  /**
+   * The test files to run, relative to test/ and without `.test.ts`. They run in this order until
+   * one fails.
+   */
   readonly tests: readonly [string, ...string[]];
-  /** Runs only the tests with this tag, in the gate too. Each file must have one. */
+  /**
+   * Runs only the tests with this tag, both here and in `.ci/run`. Each listed file must have such
+   * a test.
+   */
   readonly tag?: '@mutants';
 }
 

@@ -1,4 +1,7 @@
-/** Makes and rebuilds the copies of the project in which mutants are tried. */
+/**
+ * Creates and rebuilds the temporary copies of the project to which mutants (deliberate bugs) are
+ * applied.
+ */
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +19,7 @@ export const copyProject = (from: string, to: string): void => {
   symlinkSync(join(projectRoot, 'node_modules'), join(to, 'node_modules'));
 };
 
-/** Checks the syntax of a file of src, but not its types. */
+/** Compiles one file in src, checking its syntax but not its types. */
 export const compile = (root: string, file: string): void => {
   const source = join(root, 'src', file);
   if (file.endsWith('.py')) {
@@ -37,7 +40,10 @@ export const bundle = (root: string): void => {
   execFileSync(process.execPath, ['test/tools/build/bundle.mjs'], { cwd: root, stdio: 'pipe' });
 };
 
-/** Bundling costs more than most tests. Unit tests and simulations import the single modules. */
+/**
+ * Whether the mutant's tests need the bundle, which takes longer to build than most tests take to
+ * run. Unit tests and simulations import individual modules instead.
+ */
 export const needsBundle = ({ file, tests }: Mutant): boolean =>
   !file.startsWith('python/') && tests.some((name) => !/^(unit|model)\//.test(name));
 
@@ -51,7 +57,10 @@ export const applyMutant = (root: string, mutant: Mutant): void => {
   if (needsBundle(mutant)) bundle(root);
 };
 
-/** Copies back what `applyMutant` may have written, which is much cheaper than a new copy. */
+/**
+ * Restores the files that `applyMutant` may have changed, which is much faster than copying the
+ * project again.
+ */
 export const revertMutant = (original: string, root: string, mutant: Mutant): void => {
   const bundles = needsBundle(mutant) ? ['dist/src', 'dist/library'] : [];
   execFileSync('cp', ['-a', '--parents', `src/${mutant.file}`, ...bundles, root], {

@@ -1,13 +1,14 @@
 /**
- * Tries the mutants of catalogue.ts in temporary copies of the built project, one for each processor.
+ * Tests the mutants (deliberate bugs) of catalogue.ts in temporary copies of the built project, one
+ * copy per CPU.
  *
  *   npm run mutants                       all of them
  *   npm run mutants -- NAME…              those whose name contains a NAME
  *   npm run mutants -- --whole-files …    ignores the tags, to find a test that catches a mutant
  *   npm run mutants -- --verbose …        also prints how the catching test failed
  *
- * A mutant is caught if its tests pass without it, and fail or hang with it.
- * Exit status: 0 if all are caught, 1 if one survived, 2 if one could not be judged.
+ * A mutant is caught if its tests pass without it, and fail or hang with it. The exit status is 0
+ * if all are caught, 1 if one survived, and 2 if one could not be evaluated.
  */
 import { chmodSync, mkdtempSync, realpathSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
@@ -22,7 +23,10 @@ import type { Tag } from '../support/tags.ts';
 
 const CONTROL_LIMIT_S = 600;
 
-/** When tests count as hung, given their time without the mutant. Their own limits come first. */
+/**
+ * Returns the time after which tests count as hung, given their duration without the mutant. It is
+ * long enough for their own timeouts to fire first.
+ */
 const hangSeconds = (controlMs: number): number => 90 + 3 * Math.ceil(controlMs / 1000);
 
 interface MutantResult {
@@ -60,7 +64,7 @@ const runControl = async (file: string, tag: Tag | undefined): Promise<number> =
   return performance.now() - startedMs;
 };
 
-/** Mutants that name the same tests share one control. */
+/** Mutants that list the same tests share one control run. */
 const controls = new Map<string, Promise<number>>();
 
 const judge = async (mutant: Mutant, mutated: string): Promise<MutantResult> => {
@@ -108,7 +112,7 @@ try {
   if (chosen.some(needsBundle)) bundle(original);
   const length = Math.min(availableParallelism(), chosen.length);
   const copies = Array.from({ length }, (_, index) => judgeInCopy(`mutated-${index}`));
-  // No copy may be removed while tests run in it.
+  // Wait for all copies even if one fails, so that none is removed while tests are running in it.
   await Promise.allSettled(copies);
   await Promise.all(copies);
 } catch (error) {

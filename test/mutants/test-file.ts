@@ -16,12 +16,15 @@ interface RunOptions {
 }
 
 interface Failure {
-  /** The title of a test in quotes, or that the file hangs. */
+  /** The quoted title of the failed test, or a description of the hang. */
   readonly cause: string;
   readonly details: string;
 }
 
-/** A process may start another between being listed and being killed. */
+/**
+ * Repeats until none is left, because a process may start another between being listed and being
+ * killed.
+ */
 const killProcessesUsing = (directory: string): void => {
   for (let pids = processesWith(directory); pids.length > 0; pids = processesWith(directory))
     signalEach(pids, 'SIGKILL');
@@ -54,7 +57,7 @@ export const runTestFile = async (
       killSignal: 'SIGKILL',
       signal,
     });
-    // A process that the test has left would keep its output open.
+    // Kill leftover processes, which would keep the test's output pipes open.
     child.once('exit', () => killProcessesUsing(temporary));
     // One failure decides the result, so the remaining tests need not run.
     let printed = '';

@@ -1,4 +1,7 @@
-/** Agents in processes of their own, driven line by line as a foreign program would. */
+/**
+ * Helpers that start agents as child processes and drive them through their line protocol, as a
+ * third-party program would.
+ */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -14,12 +17,15 @@ export const main = resolve(import.meta.dirname, '../../src/cli/main.js');
 
 type Reported<T extends AgentMessage['type']> = Extract<AgentMessage, { type: T }>;
 
-/** One agent and the client's end of its lines. Every message is checked against its schema. */
+/**
+ * An agent process and the client side of its protocol. Every message is validated against its
+ * schema.
+ */
 export class AgentProcess {
   readonly child: ChildProcess;
   readonly reported: AgentMessage[] = [];
   readonly ended: Promise<number | null>;
-  /** What it said on standard error. */
+  /** The agent's standard error so far. */
   words = '';
   private readonly waiting = new Set<() => void>();
   private rest = '';
@@ -49,7 +55,7 @@ export class AgentProcess {
     this.say({ type: 'hello', v: 1 });
   }
 
-  /** A request with an id of its own, and what is answered to it. */
+  /** Sends a request with a new ID, and resolves to its response. */
   async ask(request: object): Promise<AgentMessage> {
     this.lastId += 1;
     const id = this.lastId;
@@ -59,7 +65,7 @@ export class AgentProcess {
     );
   }
 
-  /** The next message of a type that nobody has taken yet. */
+  /** Waits for the next message of this type, and consumes it. */
   async next<T extends AgentMessage['type']>(type: T): Promise<Reported<T>> {
     const found = await this.until((message) => message.type === type);
     this.reported.splice(this.reported.indexOf(found), 1);
@@ -117,7 +123,7 @@ export const agentOptions = (dirs: Dirs, extra: readonly string[]): string[] => 
   ...extra,
 ];
 
-/** As many agents as asked for, joined to one job. */
+/** Starts `size` agents, and waits until they have all joined the same job. */
 export const startAgents = async (
   context: TestContext,
   dirs: Dirs,
@@ -136,7 +142,7 @@ export const startAgents = async (
   return agents;
 };
 
-/** Works on every item until the job ends; what it did is returned by item. */
+/** Claims and completes items until the job ends, and returns their keys. */
 export const workOff = async (
   agent: AgentProcess,
   work: (item: Reported<'item'>) => { stdout?: string; failed?: string } = () => ({}),

@@ -1,4 +1,7 @@
-/** What the tests of bad input share: single masters, a verdict in one line, and completion after it. */
+/**
+ * Helpers for the tests of bad input. They start individual masters, check one-line error messages,
+ * and check that the job can be completed afterwards.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { existsSync } from 'node:fs';
@@ -9,19 +12,19 @@ import { ERRORS, type ErrorCode } from '../../src/base/errors/errors.ts';
 import { openResult } from '../../src/base/records/result.ts';
 import { flockstep, reportIn, type Ended, type Fixture, type Running } from './cli-helpers.ts';
 
-/** A member TTL for tests in which no living master may count as lost. */
+/** A member TTL for tests in which no live master may be presumed dead. */
 export const LONG_TTL_S = 30;
 
 export interface MasterWords {
   readonly size?: number;
-  /** Null: by the race. */
+  /** Null omits `--rank`, so that the masters race for their ranks. */
   readonly rank?: number | null;
   readonly run?: string;
   readonly input?: string;
   readonly output?: string;
   readonly dir?: string;
   readonly ttlS?: number;
-  /** Further options, which win. */
+  /** Extra options, which override the others. */
   readonly more?: readonly string[];
   readonly command?: readonly string[];
 }
@@ -29,7 +32,9 @@ export interface MasterWords {
 /** The coordination directory that these masters use unless told otherwise. */
 export const directoryOf = (fixture: Fixture): string => join(fixture.path, 'dir');
 
-/** Words of one master; with --quiet, so that what went wrong is all that it says. */
+/**
+ * Builds one master's arguments. They include --quiet, so that standard error contains only errors.
+ */
 export const masterWords = (fixture: Fixture, words: MasterWords = {}): string[] => {
   const { size = 1, rank = 0, run = 'one', ttlS = LONG_TTL_S } = words;
   return [
@@ -49,7 +54,7 @@ export const master = (
   options: { stdin?: string; cwd?: string } = {},
 ): Running => flockstep(context, masterWords(fixture, words), options);
 
-/** All masters of one run, ranks given. */
+/** Starts all masters of one run, with explicit ranks. */
 export const masters = (
   context: TestContext,
   fixture: Fixture,
@@ -60,12 +65,17 @@ export const masters = (
 export const allEnded = (running: readonly Running[]): Promise<Ended[]> =>
   Promise.all(running.map(({ ended }) => ended));
 
-/** Makes the two directories that masters without --create expect. */
+/**
+ * Creates the coordination and output directories, which masters require unless they have --create.
+ */
 export const makePaths = (fixture: Fixture): void => {
   for (const path of [directoryOf(fixture), fixture.output]) mkdirSync(path);
 };
 
-/** It ended with this code, in one line on standard error that fits each of `names`. */
+/**
+ * Asserts that a process failed with this error code, and printed a single line on standard error
+ * that matches each of `names`.
+ */
 export const assertRefused = (
   ended: Ended,
   code: ErrorCode,
@@ -84,7 +94,9 @@ export const assertRefused = (
   }
 };
 
-/** Names of the visible results; each must open, so nothing is published by halves. */
+/**
+ * Returns the item keys of the published results. Asserts that each record is complete and valid.
+ */
 export const visibleResults = (output: string): string[] => {
   const root = join(output, 'results');
   if (!existsSync(root)) return [];
@@ -99,7 +111,7 @@ export const visibleResults = (output: string): string[] => {
   return found.toSorted();
 };
 
-/** The run is done: every item published, once. */
+/** Asserts that the run succeeded and published every item exactly once. */
 export const assertComplete = (ended: Ended, output: string, items: number): void => {
   assert.equal(ended.status, 0, ended.stderr);
   const report = reportIn(ended);
@@ -112,7 +124,7 @@ export const assertComplete = (ended: Ended, output: string, items: number): voi
   assert.equal(new Set(visible).size, items);
 };
 
-/** Inputs that commands have worked on so far; each exactly once. */
+/** Asserts that the command has run exactly once on each input. */
 export const assertExecutedOnce = (fixture: Fixture, items: number): void => {
   const done = fixture.executions().filter((line) => line.startsWith('input '));
   assert.deepEqual(
@@ -121,7 +133,7 @@ export const assertExecutedOnce = (fixture: Fixture, items: number): void => {
   );
 };
 
-/** A sealed record's bytes with some fields changed, sealed anew. */
+/** Changes fields of a stored record, and recomputes its digest. */
 export const resealed = (bytes: Uint8Array, patch: Record<string, unknown>): Uint8Array => {
   const body = JSON.parse(Buffer.from(bytes).toString('utf8')) as Record<string, unknown>;
   delete body['digest'];

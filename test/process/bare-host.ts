@@ -1,6 +1,6 @@
 /**
- * Imitates a host without a toolchain: in a mount namespace, an empty file covers every Node and
- * compiler, an empty directory covers this checkout, and the user is `nobody` with an empty
+ * Simulates a host without a toolchain. In a mount namespace, an empty file hides every Node binary
+ * and compiler, and an empty directory hides this checkout. Commands run as `nobody`, with an empty
  * environment and no network.
  */
 import { spawnSync } from 'node:child_process';

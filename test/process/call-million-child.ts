@@ -1,6 +1,7 @@
 /**
- * Many calls through one session, and what they have left behind. Argument: JSON {root, count, persistent};
- * to be run with --expose-gc. Prints what was found after a tenth of the calls and after all, as JSON.
+ * A child process that makes many remote calls through one session, to detect resource leaks. Run
+ * it with --expose-gc and one JSON argument, {root, count, persistent}. It prints its resource
+ * usage as JSON, measured after half of the calls and after all of them.
  */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,9 +16,9 @@ export interface MillionPlan {
 export interface Found {
   readonly heapBytes: number;
   readonly descriptors: number;
-  /** Of the whole coordination directory. */
+  /** The number of files in the whole coordination directory. */
   readonly files: number;
-  /** Most that was seen at one time. */
+  /** The largest size observed for the journal, which stores persistent calls. */
   readonly journalBytes: number;
   readonly sessions: number;
   readonly keptBytes: number;
@@ -56,7 +57,7 @@ const other = persistent ? ends.second : ends.first;
 let journalPeak = 0;
 
 const found = async (): Promise<Found> => {
-  // Timers and syncs of the last calls come to their end.
+  // Let the timers and syncs of the last calls finish.
   await new Promise((resolve) => setTimeout(resolve, 500));
   collect();
   collect();
@@ -77,7 +78,7 @@ let early: Found | null = null;
 for (let step = 1; step <= STEPS; step += 1) {
   await ends.calls(from, persistent ? 'bench.add' : 'bench.echo', count / STEPS, LANES);
   journalPeak = Math.max(journalPeak, sizes().journalBytes);
-  // Before that the heap still takes in what the compiler of Node makes of the code.
+  // Take the baseline halfway through, because until then JIT-compiled code still grows the heap.
   if (step === STEPS / 2) early = await found();
 }
 const elapsedMs = performance.now() - beganAt;

@@ -1,6 +1,6 @@
 /**
- * One master in a process of its own that makes the calls it is told to, over the channel to its parent.
- * PLAN (JSON in argv) says where; each answer carries the number of its question.
+ * A child process that runs one master, and makes the remote calls that its parent requests over
+ * IPC. The only argument is a `CallsPlan` in JSON. Each response carries the ID of its request.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -20,7 +20,7 @@ export interface CallsPlan {
   readonly callJournal: string;
   readonly persistent: boolean;
   readonly outbox: boolean;
-  /** Each execution adds a line. */
+  /** The file to which each execution of a procedure appends a line. */
   readonly marks: string;
 }
 
@@ -61,7 +61,10 @@ const procedures = [
     }),
     reduce: (state) => (state as number) + 1,
   }),
-  /** Its mark is made at once; it comes back when somebody has made a file beside the marks. */
+  /**
+   * This procedure logs its effect immediately, then blocks until the test creates
+   * `<marks>.release`.
+   */
   await defineProcedure({
     name: 'stamp',
     effect: 'marked',
@@ -102,7 +105,8 @@ const options = {
   acceptExit: [],
   shards: null,
   joinTimeoutMs: 120_000,
-  // A lost master ends the run on all: what a call came to then is the subject.
+  // Make the loss of one master stop them all, because the tests examine the outcome of calls in
+  // that case.
   failFast: true,
   memberTtlMs: 10_000,
   clusterTimeoutMs: 60_000,

@@ -1,4 +1,7 @@
-/** Real command lines on a real directory, none of which outlives its test. */
+/**
+ * Helpers that run the real CLI in a temporary directory. No process or directory outlives its
+ * test.
+ */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
@@ -20,14 +23,14 @@ import {
 export type { Ended, Running };
 export { waitUntil } from '../support/wait.ts';
 
-/** A scratch directory with an `in` of small inputs and the scripts that tests run on them. */
+/** A temporary directory with small inputs in `in`, and the scripts that tests run on them. */
 export interface Fixture {
   readonly path: string;
   readonly input: string;
   readonly output: string;
-  /** Prints its input and leaves a mark of its execution. */
+  /** A script that prints its input and logs its execution. */
   readonly quick: string;
-  /** As quick, but waits until a file called `go` is there. */
+  /** Like `quick`, but first waits for the file `go`, which `allow` creates. */
   readonly patient: string;
   readonly allow: () => void;
   /** Executions so far, in order. */
@@ -73,7 +76,7 @@ const onHost = (name: string): readonly string[] => [
   ...[`echo ${name} >/proc/sys/kernel/hostname && exec "$@"`, 'sh'],
 ];
 
-/** How many patient commands have begun. */
+/** Returns how many executions of the `patient` script have started. */
 export const begun = (fixture: Fixture): number =>
   fixture.executions().filter((line) => line.startsWith('begin')).length;
 
@@ -82,12 +85,14 @@ export const flockstep = (
   words: readonly string[],
   options: {
     environment?: Record<string, string>;
-    /** Null: it is left open. */
+    /** The text for standard input. Null leaves the pipe open. */
     stdin?: string | null;
     cwd?: string;
-    /** As if on a host of this name (otherHostsMissing). */
+    /**
+     * Runs the process under this host name. Tests that use this must skip on `otherHostsMissing`.
+     */
     host?: string;
-    /** A shell command that prepares the process: limits, redirections. */
+    /** A shell command to run first, for example to set limits or redirections. */
     before?: string;
   } = {},
 ): Running => {
@@ -99,12 +104,13 @@ export const flockstep = (
     cwd: options.cwd,
     env: { ...cleanEnvironment, ...options.environment },
     stdio: [options.stdin === undefined ? 'ignore' : 'pipe', 'pipe', 'pipe'],
-    // Leader of a process group, as a shell makes it: a terminal's signals go to the whole group.
+    // Start a new process group, as a shell would, because a terminal signals the whole group.
     detached: true,
   });
   if (typeof options.stdin === 'string') child.stdin?.end(options.stdin);
   const running = capture(child);
-  // TERM twice lets it end what it started; its masters drain when it is gone.
+  // Sending TERM twice lets the process terminate its children. Its masters also drain once it is
+  // gone.
   context.after(async () => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     child.kill('SIGTERM');
@@ -122,7 +128,10 @@ export const reportIn = (ended: Ended): Report => {
   return value;
 };
 
-/** The first answer that is ready. Root's overview is up to a heartbeat behind the masters. */
+/**
+ * Polls until the answer satisfies `isReady`. This is needed because the job status that root
+ * publishes can lag by up to a heartbeat.
+ */
 export const askUntil = async <T>(
   ask: () => Promise<T>,
   isReady: (answer: T) => boolean,
@@ -136,13 +145,16 @@ export const askUntil = async <T>(
   }
 };
 
-/** The local master of that rank. */
+/** Returns the pid of the run's child master that has this rank. */
 export const masterOf = (run: ChildProcess, rank: number): number | undefined =>
   childrenOf(run.pid ?? 0).find((pid) => {
     const words = procFile(pid, 'cmdline').split('\0');
     return words.includes(`--rank=${rank}`);
   });
 
-/** A failing master gives each step of its shutdown 0.8 s, and says so if a busy machine takes longer. */
+/**
+ * Removes the warnings that a failing master prints when a shutdown step exceeds its 0.8 s limit,
+ * as can happen on a busy machine.
+ */
 export const withoutLateShutdown = (stderr: string): string =>
   stderr.replaceAll(/^flockstep: while stopping: .* did not return before the deadline\n/gm, '');

@@ -1,7 +1,9 @@
 /**
- * A program that ends masters in one way, as a user of the package would: `ending-program.js NAME`, in
- * an empty working directory. It never calls `process.exit`, and every time limit that could end it
- * instead is far longer than the test waits.
+ * A test program that uses the library to run masters and shut them down in the scenario NAME. Run
+ * `ending-program.js NAME` in an empty working directory.
+ *
+ * The process must exit by itself: it never calls `process.exit`, and every timeout that could end
+ * it is far longer than the test waits.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
@@ -52,7 +54,9 @@ const master = async (
   return runMaster(options, ports, control);
 };
 
-/** A master of a watched directory that has called a procedure which never returns. */
+/**
+ * Starts a master that watches its input directory, and has it call a procedure that never returns.
+ */
 const callingMaster = async (
   given: Partial<MasterOptions>,
   control: MasterControl,
@@ -129,12 +133,13 @@ const ENDINGS: Readonly<Record<string, () => Promise<void>>> = {
     const outcome = master({ memberTtlMs: 8000 }, {}, WATCHED);
     await until(() => existsSync('started'));
     renameSync('out/.flockstep', 'removed');
-    // The master notices the loss when it stores the result.
+    // Let the command finish. The master detects the missing directory when it stores the result.
     rmSync('started');
     assert.notEqual((await outcome).exitCode, 0);
   },
 
-  // The test stops this process while a second one runs the next ending in the same directory.
+  // The test suspends this process while a second process runs the next scenario in the same
+  // directory.
   'a master is evicted': async () => {
     assert.equal(await codeOf(master(JOINING, {}, WATCHED)), 'E_EVICTED');
   },

@@ -1,4 +1,7 @@
-/** A campaign on targets/five-bugs.c, whose executor writes the children that the test has chosen. */
+/**
+ * Helpers for running a campaign on targets/five-bugs.c, with an executor that writes the children
+ * specified by the test.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -24,7 +27,10 @@ export const skip = missingPrograms({
 
 export const SOURCE = readFileSync(join(repository, 'test/process/targets/five-bugs.c'), 'utf8');
 
-/** Each word of a seed is a child, with a ! for its first character. The seed itself runs well. */
+/**
+ * This executor writes each word listed in a seed as a child, replacing `?` with `!`. Only `!`
+ * triggers a bug, so the seed itself does not crash.
+ */
 const EXECUTOR = `#!/bin/sh
 echo "$1" >>marks
 while [ -e hold ] && [ "$(wc -l <marks)" -gt 2 ]; do sleep 0.2; done
@@ -78,7 +84,7 @@ export const makeCampaign = (t: TestContext) => {
       assert.ok(isFindings(record), whyFindings());
       return record;
     },
-    /** Runs a printed command in a shell, in another directory than that of the campaign. */
+    /** Runs a printed reproduction command in a shell, outside the campaign's directory. */
     reproduce: (command: string | null): { status: number | null; stderr: string } =>
       spawnSync('sh', ['-c', `ulimit -c 0; ${command}`], {
         cwd: path('elsewhere'),
@@ -92,6 +98,6 @@ export type Campaign = ReturnType<typeof makeCampaign>;
 
 export const EXECUTE = ['--', './executor', '{}', '{out}'];
 
-/** The line of `source` that has this letter as its comment. */
+/** Returns the number of the line in `source` that ends with a comment containing `letter`. */
 export const lineOf = (letter: string, source = SOURCE): number =>
   source.split('\n').findIndex((line) => line.endsWith(`/* ${letter} */`)) + 1;

@@ -1,6 +1,6 @@
 /**
- * An imitated Slurm, whose jobs start when a test says so. Its state is in the files `submitted`,
- * `queue` and `asked` of the working directory.
+ * A fake Slurm, whose batch jobs are started explicitly by the test. It stores its state in the
+ * files `submitted`, `queue` and `asked` in the working directory.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,20 +18,26 @@ const PROGRAMS = {
   sinfo: ':',
   scancel: 'for id; do sed -i "/^$id|/d" queue; done',
   scontrol: '[ "$1" != requeue ] || echo "$2|PENDING|main|N/A|BeginTime" >>queue',
-  /** Runs a batch job to its end. */
+  /** Removes a batch job from the queue and runs it to completion. */
   begin: 'sed -i "/^$1|/d" queue; SLURM_JOB_ID=$1 exec bash $(sed -n "$1p" submitted)',
-  /** The same, but the queue lists the batch job meanwhile, so that nobody misses a slow master. */
+  /**
+   * Like `begin`, but the queue lists the batch job as running, so that a slow master is not
+   * presumed gone.
+   */
   'begin-listed': `sed -i "/^$1|/s/PENDING/RUNNING/" queue
     SLURM_JOB_ID=$1 bash $(sed -n "$1p" submitted); status=$?
     sed -i "/^$1|/d" queue; exit $status`,
-  /** Warns the master whose process id is in the file `pid`, and waits until it drains. */
+  /**
+   * Sends the warning signal to the master whose PID is in the file `pid`, and waits until it
+   * starts draining.
+   */
   'warn-master': `read -r master <pid; kill -USR2 $master
     until grep -rqs '"lifecycle":"draining"' flockstep-out/.flockstep/registers; do
       kill -0 $master || exit; sleep 0.1
     done`,
 };
 
-/** Writes the programs into `root`/bin. Returns the environment in which they are found. */
+/** Writes the fake programs to `root`/bin, and returns a PATH that includes them. */
 export const imitateSlurm = (root: string): { PATH: string } => {
   mkdirSync(join(root, 'bin'));
   for (const [name, text] of Object.entries(PROGRAMS))

@@ -1,4 +1,4 @@
-/** `flockstep inspect` on files of a test's own. */
+/** Helpers for running `flockstep inspect` on files created by a test. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isInspection, type Inspection } from '../../src/base/records/generated/inspection.ts';

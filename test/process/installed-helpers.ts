@@ -5,14 +5,17 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { publishedResults, repository } from './targets/support.ts';
 
-/** What a test runner, a git hook and `npm test` leave in the environment is for this checkout. */
+/**
+ * Variables set by the test runner, git hooks and `npm test`. They refer to this checkout, so the
+ * installation must not inherit them.
+ */
 const FOREIGN =
   /^(NODE_TEST_CONTEXT|INIT_CWD|GIT_(DIR|INDEX_FILE|WORK_TREE)|npm_(package|lifecycle|command|config_.*prefix).*)$/;
 const environment = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !FOREIGN.test(name)),
 );
 environment['NODE_EXTRA_CA_CERTS'] ??= process.env['FLOCKSTEP_TEST_CERTIFICATES'];
-// The addon compiles sooner without optimisation.
+// The native addon compiles faster without optimisation.
 environment['CXXFLAGS'] ??= '-O0';
 environment['npm_config_update_notifier'] = 'false';
 
@@ -26,7 +29,10 @@ type Npm = (cwd: string, ...words: string[]) => string;
 export const npm: Npm = (cwd, ...words) => run(cwd, 'npm', ...words);
 export const QUIETLY = ['--no-audit', '--no-fund', '--prefer-offline'];
 
-/** A project that has flockstep from `source`, and lets npm build fs-ext, as docs/how-to/install.md says. */
+/**
+ * Creates a project that installs flockstep from `source` and allows npm to build fs-ext, as
+ * described in docs/how-to/install.md.
+ */
 export const projectWith = (root: string, source: string, use: Npm = npm): string => {
   const project = join(root, 'project');
   mkdirSync(project);
@@ -49,7 +55,10 @@ const SUM_OF_RANKS = `from mpi4py import MPI
 total = MPI.COMM_WORLD.allreduce(MPI.COMM_WORLD.rank)
 if MPI.COMM_WORLD.rank == 0: print(total)`;
 
-/** Two masters, so that the installed command runs their agents. -S hides all other Python packages. */
+/**
+ * Runs an mpi4py program. It uses two masters, because only then is the installed command needed to
+ * run their agents. -S hides all other Python packages.
+ */
 export const runsMpiProgram = (root: string, command: string, installed: string): void => {
   const master =
     'FLOCKSTEP="$1" PYTHONPATH="$2/src/python" python3 -S -m flockstep.mpi -n 4 --masters 2 --dir "$3" -c "$4"';
@@ -60,14 +69,20 @@ export const runsMpiProgram = (root: string, command: string, installed: string)
 const UNREACHABLE =
   /\bcode (ENOTFOUND|EAI_AGAIN|ECONNREFUSED|E(NET|HOST)UNREACH|ETIMEDOUT|ENOTCACHED)\b/;
 
-/** The reason to skip an installation, or false. With an empty cache, only the registry can answer. */
+/**
+ * Returns a reason to skip the test if the npm registry is unreachable, or false. The empty cache
+ * forces npm to contact the registry.
+ */
 export const missingRegistry = (emptyCache: string): string | false => {
   const words = ['view', 'fs-ext', 'name', '--fetch-retries=0', '--cache', emptyCache];
   const { stderr } = spawnSync('npm', words, { encoding: 'utf8', env: environment });
   return UNREACHABLE.test(stderr) && 'needs an npm registry';
 };
 
-/** Installs that major version of npm in `root`, unless it is the one in PATH. */
+/**
+ * Returns a function that runs the given major version of npm. Installs it in `root` unless it is
+ * already on PATH.
+ */
 export const npmOfVersion = (root: string, version: string): Npm => {
   if (npm(root, '--version').startsWith(`${version}.`)) return npm;
   const tool = join(root, 'tool');

@@ -1,4 +1,4 @@
-/** What a finished run leaves for people and scripts: its records, by the names of their inputs. */
+/** Helpers for running a job and reading the result records in its output directory. */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,10 @@ import { openResult } from '../../src/base/records/result.ts';
 import { command } from '../support/command.ts';
 import { reportIn, type Fixture } from './cli-helpers.ts';
 
-/** Every record below a folder of the output directory; each must open and stand below its key. */
+/**
+ * Reads all records in one subdirectory of the output directory. Asserts that each is valid and
+ * stored under its item's key.
+ */
 export const recordsIn = (
   output: string,
   folder: 'results' | 'failures' | 'history',
@@ -27,7 +30,7 @@ export const recordsIn = (
     });
 };
 
-/** What each input has printed, by its name. */
+/** Maps each input's name to its command's standard output. */
 export const printedIn = (
   output: string,
   folder: 'results' | 'failures' = 'results',
@@ -50,7 +53,7 @@ export const runWords = (
   more: readonly string[],
 ): string[] => ['run', '--input', input, '--output', output, '--workers', '2', '--json', ...more];
 
-/** `more` are further options and the command. */
+/** Runs the job to completion. `more` contains additional options, followed by the command. */
 export const runToEnd = async (
   fixture: Pick<Fixture, 'input' | 'output'>,
   more: readonly string[],

@@ -1,10 +1,11 @@
 /**
- * One master's ledger in a process of its own, for tests that kill it.
+ * Runs one master's ledger in a separate process, so that tests can kill it.
  *
  *   node ledger-child.js '{"directory","view","members","index","shards","batch","lie","log"}'
  *
- * Everything it is told goes, line by line, into the file `log` before it goes on: "grant ITEM TOKEN"
- * and "done ITEM TOKEN". Ends with 0 when nothing is pending as far as fresh listings show.
+ * Each lease and completion that the ledger confirms is appended to the file `log` before the
+ * process continues, as "grant ITEM TOKEN" or "done ITEM TOKEN". Exits with status 0 once fresh
+ * directory listings show no pending items.
  */
 import { appendFileSync } from 'node:fs';
 import { RealDirectory } from '../../src/host/fs/directory.ts';
@@ -24,12 +25,12 @@ export interface ChildOptions {
   readonly index: number;
   readonly shards: number;
   readonly batch: number;
-  /** Locks that everybody gets. */
+  /** If true, use broken locks that are granted to every caller. */
   readonly lie: boolean;
   readonly log: string;
 }
 
-/** Says yes to everybody, without asking the file system. */
+/** Locks that always succeed, without touching the file system. */
 const lyingLocks: LockPort = {
   open: async () => ({
     identity: { device: '0', inode: '0' },

@@ -1,4 +1,7 @@
-/** Runs masters inside the test's process. This loads most of the product, which takes a second. */
+/**
+ * Runs masters inside the test process. Importing this module loads most of flockstep, which takes
+ * a second.
+ */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { parse } from '../../src/library/options/parse.ts';
@@ -13,8 +16,9 @@ import { masterWords, type MasterWords } from './bad-input-helpers.ts';
 import type { Ended, Fixture } from './cli-helpers.ts';
 
 /**
- * Like `master`, but inside this process, with the same words, files and helpers: what it ends with, as the
- * command would tell it, at a fraction of the price. The way from there to the shell is seen by `master`.
+ * A much cheaper, in-process equivalent of the `master` test helper, with the same arguments, files
+ * and helper processes. Returns the outcome as the CLI would report it. Only `master` tests how
+ * that outcome actually reaches the shell.
  */
 export const masterHere = async (
   context: TestContext,
@@ -46,7 +50,7 @@ export const masterHere = async (
   };
 };
 
-/** All masters of one run inside this process, by rank. */
+/** Runs all masters of one run in this process, and returns their outcomes by rank. */
 export const mastersHere = (
   context: TestContext,
   fixture: Fixture,

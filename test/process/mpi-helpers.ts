@@ -12,13 +12,19 @@ export const programNamed = (name: string): string =>
 
 export const MPI = [PYTHON, '-m', 'flockstep.mpi'];
 
-/** Compiling the package would be most of a short run, and the source tree must stay clean. */
+/**
+ * Cache Python bytecode, because compiling would dominate a short run. The cache is in dist, to
+ * keep the source tree clean.
+ */
 const BYTECODE = [
   'PYTHONDONTWRITEBYTECODE=',
   `PYTHONPYCACHEPREFIX=${join(repository, 'dist/pycache')}`,
 ];
 
-/** The words before a command that runs in `directory`, and finds the package and its runtime. */
+/**
+ * Returns an `env` prefix that runs a command in `directory`, with access to the Python package and
+ * the flockstep CLI.
+ */
 export const inDirectory = (directory: string): string[] => {
   const command = join(directory, 'command');
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });
@@ -32,7 +38,10 @@ export const inDirectory = (directory: string): string[] => {
   ];
 };
 
-/** Starts the masters by hand. Their outputs are joined, because any of them may get rank 0. */
+/**
+ * Starts the masters without a launcher. Their output is concatenated, because any of them may get
+ * rank 0.
+ */
 export const launch = (context: TestContext, masters: number, words: readonly string[]) => {
   const directory = temporaryDirectory(context);
   const meeting = masters > 1 ? ['--masters', `${masters}`, '--dir', 'masters'] : [];

@@ -1,4 +1,4 @@
-/** A Node program in a process of its own, which must end by itself. */
+/** Runs a Node program in a separate process, and checks that it exits by itself. */
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -10,7 +10,10 @@ const LIMIT_MS = 60_000;
 
 export interface OwnProcess {
   readonly child: ChildProcess;
-  /** Its standard output. Rejects unless it has ended with status 0 and left no timer. */
+  /**
+   * Resolves to the standard output. Rejects unless the program exits with status 0 and leaves no
+   * timers.
+   */
   readonly ended: Promise<string>;
 }
 
@@ -19,7 +22,7 @@ export const startProgram = (
   words: readonly string[],
   cwd: string,
 ): OwnProcess => {
-  // With this variable, an example that uses node:test would report to the runner of this test.
+  // Remove this variable, or an example that uses node:test would report to this test's runner.
   const { NODE_TEST_CONTEXT: _, ...environment } = process.env;
   const child = spawn(process.execPath, ['--import', LEFT_TIMERS, ...words], {
     cwd,

@@ -1,4 +1,4 @@
-/** A directory in which a test types the lines of a pipeline. */
+/** Provides `Shell`, a temporary directory in which a test runs flockstep command lines. */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -13,7 +13,7 @@ const wordsOf = (line: string, script?: string, ...more: string[]): string[] => 
 
 export class Shell {
   readonly path: string;
-  /** A shell command that prepares each process. */
+  /** A shell command to run before each flockstep process starts. */
   before: string | undefined;
   private readonly context: TestContext;
 
@@ -22,7 +22,10 @@ export class Shell {
     this.path = makeFixture(context, 0).path;
   }
 
-  /** `line` is split at spaces. `script` is the command, for `sh -c`, and `more` follows it. */
+  /**
+   * Starts flockstep with the arguments in `line`, split at spaces. The job's command is `sh -c`
+   * with `script`, followed by `more`.
+   */
   start(line: string, script?: string, ...more: string[]): Running {
     return flockstep(this.context, wordsOf(line, script, ...more), {
       cwd: this.path,
@@ -47,7 +50,7 @@ export class Shell {
     rmSync(join(this.path, name), { recursive: true, force: true });
   }
 
-  /** Sorted; none if the file is absent. */
+  /** Returns the file's lines, sorted, or an empty array if it does not exist. */
   lines(name: string): string[] {
     const path = join(this.path, name);
     return existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1).toSorted() : [];

@@ -1,4 +1,6 @@
-/** Starts the programs of test/process/python/programs.py as members in a directory of their own. */
+/**
+ * Starts the programs in test/process/python/programs.py as group members in a temporary directory.
+ */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { temporaryDirectory } from '../support/fs.ts';
@@ -15,7 +17,8 @@ export const startPrograms = (
   options = {},
 ) => {
   const running = new Set<number>();
-  // An agent has a session of its own, and a stopped one does not notice the end of its program.
+  // Kill descendants explicitly. Each agent runs in its own session, and a suspended agent cannot
+  // notice that its program has exited.
   context.after(() => signalEach([...running].flatMap(withDescendants), 'SIGKILL'));
   const root = temporaryDirectory(context);
   const startOne = (place: object): Started => {

@@ -1,11 +1,11 @@
 /**
- * One master of a job on a real directory, as if it were a client of its own:
+ * Runs one master on a real directory, posing as a separate file system client:
  *
  *   node renewal-master.js '{"dir":…,"output":…,"input":…,"rank":0,"size":2,…}'
  *
- * Prints one JSON line per event, the moment (wall time) first, and as the last one its outcome; ends
- * with the outcome's exit code. TERM drains it. Where the plan says so it tells its own use of the
- * machine after every so many generations.
+ * Prints one JSON line per event, each starting with a wall-clock timestamp. The last line is the
+ * outcome, which also determines the exit status. SIGTERM makes the master drain. It can also print
+ * its resource usage every `usageEvery` generations (rounds of the lock proof).
  */
 import { once } from 'node:events';
 import { readdirSync } from 'node:fs';
@@ -14,7 +14,10 @@ import type { MasterEvent, MasterOutcome } from '../../src/coordinator/members/e
 import { overriding } from '../support/overriding.ts';
 import { runAsClient, type Dirs } from '../support/synthetic-client.ts';
 
-/** A generation starts by looking at its roots, and ends by opening the state root a second time. */
+/**
+ * Where to pause a proof. It starts by examining the job's directories, and ends by opening the
+ * state directory a second time.
+ */
 type Pause = 'at the start' | 'at the end';
 
 export interface RenewalPlan extends Dirs {
@@ -27,7 +30,7 @@ export interface RenewalPlan extends Dirs {
   readonly memberTtlMs: number;
   readonly clusterTimeoutMs: number;
   readonly shutdownGraceMs: number;
-  /** Tell the use of the machine after every so many generations; 0 = never. */
+  /** The number of generations between resource usage reports, or 0 for none. */
   readonly usageEvery: number;
   /** Where the second renewal waits for SIGUSR2. */
   readonly pause?: Pause;

@@ -7,7 +7,10 @@ import { command as inProcess } from '../support/command.ts';
 import { flockstep, makeFixture, waitUntil, type Ended, type Running } from './cli-helpers.ts';
 import { linesIn } from '../support/fs.ts';
 
-/** Notes its argument, prints the file's content, and fails when that contains "bad". */
+/**
+ * This script logs its argument, prints the file's content, and fails if the content includes
+ * "bad".
+ */
 const WORK = `#!/bin/sh
 echo "\${1#"$PWD"/}" >>ran
 [ -z "$HOLD" ] || until [ -e go ]; do sleep 0.2; done
@@ -57,13 +60,16 @@ export class Project {
     return linesIn(this.at('ran')).toSorted();
   }
 
-  /** `options` are separated by blanks. */
+  /** Runs the job to completion. `options` is split at spaces. */
   async run(options: string, command: readonly string[] = COMMAND): Promise<Run> {
     const ended = await this.ask(this.prepareRun(options, command));
     return { ...ended, ran: this.ran() };
   }
 
-  /** A run with one worker that is stopped during its first command. Returns that command's argument. */
+  /**
+   * Starts a run with one worker and stops it during its first command. Returns that command's
+   * argument.
+   */
   async stop(options: string, command: readonly string[] = COMMAND): Promise<string> {
     const run = this.start(this.prepareRun(`--workers 1 ${options}`, command), { HOLD: '1' });
     await waitUntil(() => this.ran().length === 1, 'the first command');
@@ -77,14 +83,14 @@ export class Project {
     return this.ran().join();
   }
 
-  /** The sorted rows of `results`, with blanks between the columns. */
+  /** Returns the sorted rows of `results`, with columns separated by spaces. */
   async results(columns = 'input,status,current', ...more: string[]): Promise<string[]> {
     const { status, stdout, stderr } = await this.ask(['results', '--columns', columns, ...more]);
     assert.equal(status, 0, stderr);
     return stdout.replaceAll('\t', ' ').split('\n').slice(0, -1).toSorted();
   }
 
-  /** Forgets what ran before, and returns the command line. */
+  /** Clears the log of executed commands, and returns the arguments for a run. */
   private prepareRun(options: string, command: readonly string[]): string[] {
     rmSync(this.at('ran'), { force: true });
     const words = options.split(' ').filter((word) => word !== '');

@@ -1,17 +1,18 @@
 /**
- * A Slurm of the test's own: one controller and several node daemons on this machine, with ports
- * that were free, and configuration, spool, state and logs in the test's own directory.
+ * Starts a private Slurm cluster for a test: one controller and several node daemons on this
+ * machine. They use free ports, and keep their configuration, spool, state and logs in the test's
+ * directory.
  *
- * Guarantee: nothing of it outlives the test, whether it passed or not: jobs are cancelled, daemons
- * are ended by process id, and what jobs may have left is ended by its working directory.
+ * Nothing outlives the test, whether or not it passes. Jobs are cancelled, daemons are terminated
+ * by PID, and leftover processes are found by their working directory and killed.
  *
- * It is a strict site: it counts memory and gives little by default, demands an account, and has nodes
- * of two sizes.
+ * The configuration resembles a strict site: it tracks memory and grants little by default,
+ * requires an account, and has nodes of two sizes.
  *
- * All nodes are one host with one mount, so the masters need no proof of their lock.
+ * All nodes share one host and one mount, so the masters need no lock proof.
  *
- * Not guaranteed: that the daemons start where cgroups are not to be had, or as another user than
- * the one that runs the test; a test says what they said.
+ * The daemons may fail to start without cgroups, or under a user other than the one running the
+ * test. The test then fails with their messages.
  */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import {
@@ -32,7 +33,9 @@ import { missingPrograms } from './targets/support.ts';
 import { waitUntil } from '../support/wait.ts';
 import { removeTree } from '../support/remove-tree.ts';
 
-/** False, or the reason to skip, as node:test takes it. */
+/**
+ * Returns a value for node:test's `skip` option: the reason if Slurm is missing, otherwise false.
+ */
 export const missingSlurm = (): string | false =>
   missingPrograms({ slurmctld: 'slurm-wlm', slurmd: 'slurm-wlm', sbatch: 'slurm-wlm' });
 
@@ -49,7 +52,7 @@ export interface ClusterOptions {
   readonly nodeTimeoutSeconds?: number;
 }
 
-/** Ports that nobody listens at now; all are held until all are known. */
+/** Finds unused ports. All stay open until the last is allocated, so they are distinct. */
 const freePorts = async (count: number): Promise<number[]> => {
   const servers = await Promise.all(
     Array.from(
@@ -76,7 +79,10 @@ const freePorts = async (count: number): Promise<number[]> => {
 
 const NODE_SIZES = ['CPUs=16 RealMemory=4000', 'CPUs=24 RealMemory=6000'];
 
-/** Two accounts have rules on memory that real sites have. */
+/**
+ * A submit plugin that requires an account. The accounts `exact` and `plain` restrict memory
+ * requests as some real sites do.
+ */
 const SUBMIT_PLUGIN = `
 local function refuse(text)
   slurm.log_user(text)
@@ -104,7 +110,8 @@ const configuration = (
     'ClusterName=flockstep',
     `SlurmctldHost=${host}(127.0.0.1)`,
     `SlurmctldPort=${controller}`,
-    // Nobody but this test talks to them; a requeued job waits as long as a credential lives.
+    // Only this test connects to the daemons, so authentication is off. Credentials expire quickly,
+    // because a requeued job waits for their expiry.
     'AuthType=auth/none',
     'CredType=cred/none',
     'AuthInfo=cred_expire=5',
@@ -126,7 +133,7 @@ const configuration = (
     'SelectTypeParameters=CR_CPU_Memory',
     'DefMemPerNode=500',
     'JobSubmitPlugins=lua',
-    // Processors that this machine need not have.
+    // Allow nodes to declare more CPUs than this machine has.
     'SlurmdParameters=config_overrides',
     'SchedulerParameters=sched_interval=1,sched_min_interval=0,batch_sched_delay=0,bf_interval=1',
     'KillWait=20',
@@ -144,7 +151,8 @@ const configuration = (
     'PartitionName=capped Nodes=ALL MaxMemPerNode=3000',
     'PartitionName=off Nodes=ALL State=DOWN',
     'PartitionName=short Nodes=ALL MaxTime=10',
-    // Jobs of `urgent` preempt all others. Those of `scavenger` are not requeued, but cancelled.
+    // Jobs in `urgent` preempt all others. Preempted jobs in `scavenger` are cancelled instead of
+    // requeued.
     'PartitionName=scavenger Nodes=ALL PreemptMode=CANCEL',
     'PartitionName=urgent Nodes=ALL PriorityTier=2 PreemptMode=OFF',
     '',
@@ -189,7 +197,7 @@ const kill = (pid: number): void => {
   try {
     process.kill(pid, 'SIGKILL');
   } catch {
-    // It has ended meanwhile.
+    // The process has already exited.
   }
 };
 
@@ -232,7 +240,8 @@ export class SlurmCluster {
     );
     writeFileSync(join(root, 'job_submit.lua'), SUBMIT_PLUGIN);
     writeFileSync(join(root, 'gres.conf'), 'Name=gpu File=/dev/null\n');
-    // This release has no way to say "none"; v1 is the one that needs nothing from the system.
+    // This Slurm release cannot disable the cgroup plugin. Use v1, which requires nothing from the
+    // system.
     writeFileSync(join(root, 'cgroup.conf'), 'CgroupPlugin=cgroup/v1\n');
     cluster.startController();
     for (let node = 0; node < nodes; node++) cluster.startNode(node);
@@ -244,7 +253,9 @@ export class SlurmCluster {
     this.#daemons[0] = this.#daemon('slurmctld', ['-D']);
   }
 
-  /** With TERM, because a killed controller forgets what it has done in the last seconds. */
+  /**
+   * Stops the controller with SIGTERM, because SIGKILL would lose its last few seconds of state.
+   */
   async stopController(): Promise<void> {
     const [controller] = this.#daemons;
     if (controller !== undefined) await stop(controller, 60_000);
@@ -289,7 +300,7 @@ export class SlurmCluster {
     throw new Error(`Slurm did not start: ${said.stdout}${said.stderr}\n${logs.join('\n')}`);
   }
 
-  /** One of Slurm's commands, in the test's directory. */
+  /** Runs a program, usually a Slurm command, in the test's directory. */
   command(program: string, words: readonly string[], timeoutMs = 120_000): Promise<Said> {
     const child = spawn(program, words, {
       cwd: this.root,
@@ -311,12 +322,12 @@ export class SlurmCluster {
     });
   }
 
-  /** Runs scontrol as the user of the controller. */
+  /** Runs scontrol as the Slurm administrator. */
   administer(...words: string[]): void {
     execFileSync('scontrol', words, { env: this.#environment });
   }
 
-  /** Lines as a user types them. The first command that fails ends them. */
+  /** Runs a bash script, which aborts at the first failing command. */
   shell(lines: string, timeoutMs?: number): Promise<Said> {
     return this.command('bash', ['-e', '-c', lines], timeoutMs);
   }
@@ -328,7 +339,7 @@ export class SlurmCluster {
     );
   }
 
-  /** The commands of items that run on a node. */
+  /** Counts the processes on a node that belong to items' commands. */
   commandsOn(node: number): number {
     return this.#processesOn(node).filter((pid) =>
       factOf(pid, 'environ').includes('FLOCKSTEP_ITEM='),
@@ -343,7 +354,10 @@ export class SlurmCluster {
     for (const pid of masters) kill(pid);
   }
 
-  /** As a power cut: the daemon, the step daemons and all processes of jobs end without a word. */
+  /**
+   * Simulates a power failure by killing the node's daemon, step daemons and job processes without
+   * warning.
+   */
   killNode(node: number): void {
     const processes = this.#processesOn(node);
     const steps = processes.map(parentOf).filter((pid) => commandOf(pid).startsWith('slurmstepd'));
@@ -351,20 +365,20 @@ export class SlurmCluster {
     for (const pid of [...steps, ...processes]) kill(pid);
   }
 
-  /** How often a job was requeued. */
+  /** Returns the number of times that a job was requeued. */
   async restarts(job: string): Promise<number> {
     const { stdout } = await this.command('scontrol', ['show', 'job', job]);
     return Number(/Restarts=(\d+)/.exec(stdout)?.[1]);
   }
 
-  /** Submits; the id of the job. */
+  /** Submits a batch job and returns its ID. */
   async submit(words: readonly string[]): Promise<string> {
     const said = await this.command('sbatch', ['--parsable', ...words]);
     if (said.status !== 0) throw new Error(`sbatch: ${said.stderr}`);
     return said.stdout.trim();
   }
 
-  /** Lines of squeue; none when all is over. */
+  /** Returns the lines printed by squeue, which lists nothing once all jobs have ended. */
   async queue(): Promise<string[]> {
     const said = await this.command('squeue', ['--noheader', '--format=%i %T']);
     if (said.status !== 0) throw new Error(`squeue: ${said.stderr}`);
@@ -379,7 +393,7 @@ export class SlurmCluster {
     }
   }
 
-  /** What Slurm says about a job, or an element of an array: state and exit status of its script. */
+  /** Returns the state and script exit status that Slurm reports for a job or array element. */
   async verdict(job: string): Promise<{ state: string; status: string }> {
     const { stdout } = await this.command('scontrol', ['show', 'job', job]);
     return {
@@ -407,8 +421,8 @@ export class SlurmCluster {
   }
 
   /**
-   * Processes of jobs and steps: they work in the test's directory, as the daemons and the
-   * controller's own helper do.
+   * Finds the processes of jobs and steps by their working directory. Excludes the daemons and the
+   * controller's helper, which use the same directory.
    */
   #leftovers(): number[] {
     const daemons = new Set(this.#daemons.map(({ pid }) => pid));

@@ -59,7 +59,8 @@ export const sweepOnSlurm = async (context: TestContext): Promise<void> => {
   await site.run('flockstep stop --now');
   assert.match((await stopped).stderr, /BrokenExecutor: .*\[E_INTERRUPTED\]/);
 
-  // Neither the stopped call nor those that were stopped in the queue belong to the next script.
+  // The next script must run neither the interrupted call nor the calls that were stopped while
+  // still queued.
   await site.cluster.untilEmpty();
   await site.run(`rm hold; FLOCKSTEP_SBATCH=--hold ${sweep} 9; flockstep stop`);
   await site.run(`sed -i 's/range(int(sys.argv.1.))/[7]/' sweep.py`);

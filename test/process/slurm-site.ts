@@ -1,4 +1,7 @@
-/** A user's directory on a Slurm of the test's own, with inputs and a command that leaves a witness. */
+/**
+ * Provides `Site`, a user's directory on a private Slurm cluster. It contains inputs and a command
+ * that logs each of its executions.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,10 @@ import { readableCopy } from './batch/ordinary-user.ts';
 import { SlurmCluster, type ClusterOptions, type Said } from './slurm-cluster.ts';
 import { publishedResults } from './targets/support.ts';
 
-/** An item waits while `hold` or `hold-NAME` exists, and then for the seconds in `seconds`. */
+/**
+ * This command waits while `hold` or `hold-NAME` exists, then sleeps for the time given in the file
+ * `seconds`.
+ */
 const SOLVE = `#!/bin/sh
 name=$(basename "$1")
 echo "$SLURMD_NODENAME $name" >>begun
@@ -61,7 +67,10 @@ export class Site {
     return site;
   }
 
-  /** Asserts the exit status, and shows the logs of the batch jobs if it is another. */
+  /**
+   * Runs a script and asserts its exit status. On a mismatch, the error includes the batch jobs'
+   * logs.
+   */
   async run(lines: string, status = 0): Promise<Said> {
     const said = await this.cluster.shell(lines, TIMEOUT_MS);
     if (said.status === status) return said;
@@ -81,7 +90,7 @@ export class Site {
     return JSON.parse((await this.cluster.shell('flockstep status --json')).stdout) as Status;
   }
 
-  /** Node and item, for each command. */
+  /** Returns the node and item of each command that has started (`begun`) or finished (`ended`). */
   witnessed(file: 'begun' | 'ended'): { node: string; item: string }[] {
     const lines = readFileSync(join(this.cluster.root, file), 'utf8').split('\n').slice(0, -1);
     return lines.map((line) => {
@@ -95,7 +104,7 @@ export class Site {
     return until(`commands on ${nodes} nodes`, () => working() >= nodes);
   }
 
-  /** Runs `flockstep stop`, and lets the held commands end once all masters know of it. */
+  /** Runs `flockstep stop`, and releases the waiting commands once all masters are draining. */
   async stopWhileHeld(): Promise<void> {
     const release = async (): Promise<void> => {
       const isDraining = async (): Promise<boolean> => {
@@ -108,7 +117,10 @@ export class Site {
     await Promise.all([this.run('flockstep stop'), release()]);
   }
 
-  /** Every item has one result, its command has run to its end once, and the queue is empty. */
+  /**
+   * Asserts that the queue empties, and that every item has one result and exactly one completed
+   * execution.
+   */
   async assertDoneOnce(output = 'flockstep-out'): Promise<void> {
     await this.cluster.untilEmpty();
     assert.equal(publishedResults(join(this.cluster.root, output)).length, this.items);

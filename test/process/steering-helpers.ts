@@ -1,4 +1,7 @@
-/** A job whose commands wait until they are allowed to end, and the commands that steer it. */
+/**
+ * Helpers for testing requests such as `stop` and `pause`, on a job whose commands wait until the
+ * test releases them.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ type Options = NonNullable<Parameters<typeof flockstep>[2]>;
 const SCRIPT =
   'echo "$(basename "$1") $$" >>began; echo working; until [ -e go ]; do sleep 0.2; done';
 
-/** `words` are the command of flockstep and its options. */
+/** Appends the job's command to `words`, a flockstep subcommand with its options. */
 const withWork = (words: string): string => `${words} --workers 1 -- sh work.sh {}`;
 
 export const steeredJob = (t: TestContext, inputs: number) => {
@@ -20,9 +23,9 @@ export const steeredJob = (t: TestContext, inputs: number) => {
   writeFileSync(join(path, 'began'), '');
   const start = (words: readonly string[], options: Options = {}): Running =>
     flockstep(t, words, { cwd: path, ...options });
-  /** Runs a command to its end, inside this process. */
+  /** Runs a flockstep command to completion in this process. */
   const call = (line: string): Promise<Ended> => command(line.split(' '), { cwd: path });
-  /** The inputs and process ids of the commands that have begun. */
+  /** Returns the input name and PID of each command that has started. */
   const began = (): { name: string; pid: number }[] =>
     readFileSync(join(path, 'began'), 'utf8')
       .split('\n')
@@ -37,7 +40,10 @@ export const steeredJob = (t: TestContext, inputs: number) => {
     call,
     work: (words: string, options: Options = {}): Running =>
       start(withWork(words).split(' '), options),
-    /** Like `work`, but inside this process, where no other command can run meanwhile. */
+    /**
+     * Like `work`, but runs to completion in this process. Other in-process commands must wait
+     * until then.
+     */
     workToEnd: (words: string): Promise<Ended> => call(withWork(words)),
     /** Runs a command to its end, checks its exit status, and returns all that it printed. */
     ask: async (line: string, status = 0): Promise<string> => {
@@ -54,13 +60,15 @@ export const steeredJob = (t: TestContext, inputs: number) => {
 
 type RequestFault = 'dies-after-link' | 'no-links-sync-fails' | 'old-registers';
 
-/** The variables under which a command meets this fault (support/request-faults.ts). */
+/**
+ * Returns the environment variables that inject `fault` into a command (support/request-faults.ts).
+ */
 export const requestFault = (fault: RequestFault): Record<string, string> => ({
   NODE_OPTIONS: `--import=${new URL('../support/request-faults.js', import.meta.url).href}`,
   REQUEST_FAULT: fault,
 });
 
-/** The same, as the assignments before a shell command. */
+/** Like `requestFault`, but formatted as assignments to put before a shell command. */
 export const withRequestFault = (fault: RequestFault): string =>
   Object.entries(requestFault(fault))
     .map(([name, value]) => `${name}='${value}'`)

@@ -1,4 +1,7 @@
-/** A working directory with two inputs and an imitated Slurm, in which a test runs lines of bash. */
+/**
+ * Creates a working directory with two inputs and a fake Slurm, in which a test can run bash
+ * scripts.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync, type SpawnSyncReturns } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -17,7 +20,10 @@ export interface SubmitFixture {
   readonly lines: (file: string) => string[];
 }
 
-/** `submit` stores its environment, and finds the batch system by it. */
+/**
+ * Unsets all inherited variables, because `submit` stores its environment and uses it to detect the
+ * batch system.
+ */
 const NO_VARIABLES = Object.fromEntries(
   Object.keys(cleanEnvironment).map((name) => [name, undefined]),
 );

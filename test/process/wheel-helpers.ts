@@ -24,7 +24,9 @@ const buildWheel = (): string => {
 
 let built: string | undefined;
 
-/** The path of the wheel, which every user can read. The tests of one file share it. */
+/**
+ * Builds the wheel once per test file, and returns its path. The wheel is readable by all users.
+ */
 export const builtWheel = (): string => (built ??= buildWheel());
 
 /** The new environment gets a copy of the distribution's cloudpickle, and no other package. */

@@ -1,6 +1,7 @@
 /**
- * A job of real masters whose command appends to a log when it starts and ends. Tests read that log,
- * so they do not depend on what the masters report. A command waits until the test releases its item.
+ * Runs a job with real masters and a command that logs when it starts and ends. Tests read this log
+ * (the witness) instead of relying on the masters' reports. Each command waits until the test
+ * releases its item.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
@@ -24,7 +25,7 @@ interface LogLine {
 export interface RunPlan {
   readonly run?: string;
   readonly flags?: readonly string[];
-  /** By rank. */
+  /** Extra environment variables for each master, by rank. */
   readonly environments?: Readonly<Record<number, Readonly<Record<string, string>>>>;
 }
 
@@ -82,7 +83,7 @@ export class WitnessedJob {
     );
   }
 
-  /** Lets the commands end that this master has started so far. */
+  /** Releases the commands that the named master has started so far. */
   release(name: string): void {
     for (const { item } of this.starts(name)) writeFileSync(`${this.#log}.${item}`, '');
   }
@@ -105,7 +106,10 @@ export class WitnessedJob {
     return waitUntil(() => readdirSync(epochs).some(isProved), `the proof of view ${view}`);
   }
 
-  /** Each item has one result, from a command that ran to its end, and its tokens only grow. */
+  /**
+   * Asserts that each item has one result, from a command that ran to completion, and that its
+   * lease tokens strictly increased.
+   */
   assertComplete(): void {
     const newest = new Map<string, number>();
     for (const { item, token } of this.starts()) {

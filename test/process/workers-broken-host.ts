@@ -1,4 +1,7 @@
-/** A worker host that sends what it should not. What it does is in the name of its log. */
+/**
+ * A misbehaving replacement for the worker host, the child process that runs a master's commands.
+ * The base name of its log path selects which invalid messages it sends.
+ */
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { Socket } from 'node:net';
@@ -49,7 +52,7 @@ lines.on('line', (line) => {
     token: string;
   };
   if (schema === 'flockstep-worker-assign-v1') {
-    // Started, and never reported.
+    // Start a command without ever reporting it to the pool.
     if (behaviour === 'gone') {
       const env = { ...process.env, FLOCKSTEP_HOST: mark, MARK: logPath };
       spawn('sleep', ['600'], { detached: true, stdio: 'ignore', env });

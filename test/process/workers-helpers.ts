@@ -1,4 +1,4 @@
-/** Pools with real commands for the tests of src/host/workers. */
+/** Helpers that start worker pools with real commands, for the tests of src/host/workers. */
 import { readdirSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -11,7 +11,10 @@ import { processesWith, signalEach } from '../support/processes.ts';
 export const itemId = (n: number): string => n.toString(16).padStart(64, '0');
 export const SEED = 'a'.repeat(64);
 
-/** For after a test: what it should have seen end, also when it failed. */
+/**
+ * Kills the processes marked with `text`. Use it in cleanup hooks, so that a failed test leaves
+ * nothing running.
+ */
 export const killAllWith = (text: string): void => signalEach(processesWith(text), 'SIGKILL');
 
 export interface Bench {
@@ -19,7 +22,7 @@ export interface Bench {
   readonly directory: string;
   readonly logPath: string;
   readonly results: CommandResult[];
-  /** READY and RESULT in the order of their arrival. */
+  /** The workers' `ready` and `result` messages, in order of arrival. */
   readonly order: { readonly kind: 'ready' | 'result'; readonly worker: number }[];
   readonly deaths: string[];
   readonly notices: string[];
@@ -29,7 +32,10 @@ export interface Bench {
   onResult: (result: CommandResult) => void;
 }
 
-/** Makes the pools that start during `action` find the programs of /usr/bin except `python3`. */
+/**
+ * Runs `action` with a PATH that has all of /usr/bin except `python3`. Pools started by `action`
+ * inherit this PATH.
+ */
 const withoutPython = async (directory: string, action: () => Promise<void>): Promise<void> => {
   const path = process.env['PATH'];
   for (const name of readdirSync('/usr/bin'))
@@ -38,7 +44,10 @@ const withoutPython = async (directory: string, action: () => Promise<void>): Pr
   await action().finally(() => (process.env['PATH'] = path));
 };
 
-/** On a busy machine, the first commands may start before Python is ready. */
+/**
+ * Waits until the pool's Python helper is spawning the commands. On a busy machine, the first
+ * commands may start before it is ready.
+ */
 const awaitPython = async (bench: Bench): Promise<void> => {
   const parent = async (): Promise<number> =>
     Number(atob((await bench.run(shell('echo $PPID'))).stdoutBase64));

@@ -1,4 +1,7 @@
-/** A master of its own process, to be killed: runs the given script on both of its workers. */
+/**
+ * A minimal master that runs as a separate process, so that tests can kill it. It runs the given
+ * script on both of its workers.
+ */
 import { HostedWorkerPool } from '../../src/host/workers/pool.ts';
 
 const [logPath = '', script = ''] = process.argv.slice(2);

@@ -1,6 +1,7 @@
 /**
- * Release eefef21 stored an item's files after its commit. Each job has one item, and its master was
- * killed at that point, as it made `files/`. The record of `long` is too large for the ledger.
+ * Tests jobs from release eefef21, which stored an item's files only after committing its result.
+ * Each archived job has one item, and its master was killed between those two steps, while creating
+ * `files/`. The record of the job `long` is too large to be stored in the ledger.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

@@ -1,7 +1,8 @@
 /**
- * Release e16a3be kept only the beginning of output beyond --max-output. Each job has one item that
- * is done and one that failed. Both printed 30 000 lines `middle` on each stream, then VERDICT on
- * standard output and CAUSE on standard error. Only the job `whole` was not cut.
+ * Tests jobs from release e16a3be, which stored only the beginning of output that exceeded
+ * --max-output. Each archived job has one done item and one failed item. Both printed the line
+ * `middle` 30 000 times on each stream, followed by VERDICT on standard output and CAUSE on
+ * standard error. The output was truncated in every job except `whole`.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';

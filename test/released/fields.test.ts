@@ -1,4 +1,7 @@
-/** Fields of the outputs for programs in the releases: none is removed or changes its type. */
+/**
+ * Checks that no field in the machine-readable output of earlier releases has been removed or has
+ * changed type.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +16,7 @@ test('commands, agents and readResults still return every field from previous re
   assert.deepEqual(brokenFields(rowsOf('fields.txt'), fields), []);
 });
 
-// The schemas also name the fields that appear only in rare situations.
+// Check the schemas too, because they include fields that appear only in rare situations.
 test('the schemas of outputs and agent requests keep every released field', () => {
   const rows = rowsOf('schema-fields.txt');
   const fields: Fields = new Map();

@@ -1,6 +1,9 @@
-/** The fields of JSON values and of JSON schemas, as paths with their types. */
+/** Flattens JSON values and JSON schemas into field paths and their types. */
 
-/** Types by path. Null is no type here: a field that is always null has an empty set. */
+/**
+ * Maps each field path to its types. Null does not count as a type, so a field that is always null
+ * has an empty set.
+ */
 export type Fields = Map<string, Set<string>>;
 
 const add = (fields: Fields, path: string, type: string): void => {
@@ -50,7 +53,10 @@ export const addSchema = (fields: Fields, path: string, schema: Schema, root = s
     below(`${path}.${name}`, part);
 };
 
-/** The released rows (a path, then its types) whose field is missing or has other types today. */
+/**
+ * Describes the released fields that are now missing or have different types. Each row of
+ * `released` is a path followed by its types.
+ */
 export const brokenFields = (released: readonly string[][], today: Fields): string[] =>
   released.flatMap(([path = '', ...types]) => {
     const found = today.get(path);

@@ -1,4 +1,7 @@
-/** What the releases since format 4 stored besides results still holds: findings, pauses, cancellations and additions. */
+/**
+ * Tests that the findings, pauses, cancellations and added items stored by earlier releases, from
+ * storage format 4 on, are still honoured.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +18,7 @@ import { filesBelow, folder } from './support.ts';
 const WITH_KEPT_ITEMS = 'state-399451b.tgz';
 const VERSION_0_2 = 'state-d545acc.tgz';
 
-/** `steered` has the cancelled item and the two added ones. */
+/** In each entry, `steered` lists the cancelled item followed by the two added items. */
 const RELEASES = [
   {
     archive: 'state-7f1ba5e.tgz',
@@ -60,7 +63,10 @@ const REQUESTS = 'state-7f1ba5e-requests.tgz';
 /** A master that ignored the pause would start a command within a fraction of this time. */
 const PAUSE_WATCH_MS = 2_000;
 
-/** A batch script and a submission name the place of their job. `queued` was stored below this one. */
+/**
+ * The directory under which the job `queued` was created. Its batch script and submission record
+ * contain that absolute path.
+ */
 const STORED_AT = '/var/opt';
 const IN_NAMESPACE = `unshare --map-root-user --mount`;
 const namespacesMissing =
@@ -92,7 +98,8 @@ class Job {
     this.path = join(this.root, name);
     const members = name === 'campaign' ? [name, 'steps.sh'] : [name];
     execFileSync('tar', ['xzf', join(folder, archive), '-C', this.root, ...members]);
-    // The commands of RELEASES call `sleep` once. This one records the item instead.
+    // Each command in the RELEASES archives calls `sleep` once. Replace `sleep` with a stub that
+    // logs the item.
     mkdirSync(join(this.root, 'first'));
     const record = `#!/bin/sh\necho "$FLOCKSTEP_ITEM" >>"${this.path}/ran"\n`;
     if (archive !== REQUESTS)
@@ -110,7 +117,7 @@ class Job {
     return flockstep(context, words, { cwd, environment, before });
   }
 
-  /** No word of `line` holds a space. */
+  /** Starts flockstep. `line` is split at spaces. */
   start(line: string, ...more: string[]): Running {
     return this.spawn([...line.split(' '), ...more], ':');
   }
@@ -142,7 +149,9 @@ class Job {
     return readFileSync(join(this.path, name), 'utf8').split('\n').slice(0, -1).toSorted();
   }
 
-  /** The live master starts nothing until `resume`. */
+  /**
+   * Asserts that the running master starts nothing while the job is paused, then resumes the job.
+   */
   async resume(items: number): Promise<void> {
     const isOpen = (status: Status): boolean =>
       status.items.items === items &&
@@ -200,7 +209,8 @@ describe('jobs stored by release 7f1ba5e and later', { concurrency: 3 }, () => {
     it(`a paused job from ${archive} can be unpaused before the next run starts`, async (context) => {
       const job = new Job(context, archive, 'steered');
       const before = await job.rows();
-      // Whether a request waits for the killed master is not promised; that it is stored is.
+      // Accept either status. The request is guaranteed to be stored, but it may time out waiting
+      // for the killed master.
       await job.print('resume out --answer-timeout 10', [0, 1]);
       await checkSteered(job, before, runSteered(job), steered);
     });

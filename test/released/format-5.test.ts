@@ -1,4 +1,7 @@
-/** The kinds of job that format 5 added: steps of a pipeline, and the calls of a Python script. */
+/**
+ * Tests archived jobs of the kinds introduced in storage format 5: pipeline steps and Python
+ * executor calls.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -21,7 +24,7 @@ const RELEASES = [
   ),
 ] as const;
 
-/** The only file of each result, by the item's name. */
+/** Maps each item's name to the content of its result's only file. */
 const contentsIn = (output: string): Map<string, string> =>
   new Map(
     resultsIn(output).map(({ name, files }) => [name, contentIn(output, files[0]?.sha256 ?? '')]),
@@ -34,7 +37,10 @@ const runScript = (cwd: string, ...words: string[]): { stdout: string; stderr: s
     encoding: 'utf8',
   });
 
-/** Another version of Python counts as changed code. */
+/**
+ * Returns whether Python has the version that created the archives. A different version counts as a
+ * code change.
+ */
 const isPythonOfArchives = (): boolean => execFileSync(PYTHON, ['--version']).includes(' 3.11.');
 
 for (const { archive, unfinished } of RELEASES) {
@@ -71,7 +77,8 @@ test(
   { skip: missingCloudpickle },
   (context) => {
     const cwd = unpack(context, 'state-399451b-python.tgz', 'definitions');
-    // A batch job that is still queued starts the stored command.
+    // The stored worker path must still exist, because a batch job queued by the old release would
+    // run it.
     const [, worker] =
       /src\/python\/(\S+)/.exec(readFileSync(join(cwd, 'out/join.sh'), 'utf8')) ?? [];
     assert.ok(worker !== undefined && existsSync(join(PACKAGE_PATH, worker)), worker);

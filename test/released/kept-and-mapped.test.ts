@@ -1,4 +1,8 @@
-/** The kinds of job that release 399451b added: kept items, and a group with a map and a journal. */
+/**
+ * Tests archived jobs of the kinds introduced in release 399451b: a job with "kept" items (finished
+ * items reselected in bulk by the ledger's `keep` operation), and a group with a map and a call
+ * journal.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,7 +22,7 @@ for (const archive of ARCHIVES)
       const { items, published, attempts } = JSON.parse(report) as Record<string, unknown>;
       return [items, published, attempts];
     };
-    // The operation `keep` alone makes them items of the last run.
+    // Only the `keep` operation records that these items belong to the latest run.
     const current = await print(cwd, 'results out --current --jsonl --columns input,status');
     assert.deepEqual(
       current.trim().split('\n').toSorted(),

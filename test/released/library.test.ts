@@ -1,4 +1,4 @@
-/** Programs as they were written against the library of release 818a2a4. */
+/** Tests that programs written for the library of release 818a2a4 still work. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -54,11 +54,11 @@ type WorkerPool = NonNullable<Parameters<typeof openHost>[2]>;
 type WorkerEvents = Parameters<WorkerPool['start']>[0];
 type Assignment = Parameters<WorkerPool['assign']>[1];
 
-/** Works in the program itself: gives back the content of an item in capitals. */
+/** An in-process worker pool that returns each item's content in upper case. */
 class CapitalsPool implements WorkerPool {
   readonly size = 2;
   readonly assigned: Assignment[] = [];
-  /** While it is true the job goes on, also without items. */
+  /** While true, the job keeps running even if it has no items left. */
   isOpen = true;
   private events: WorkerEvents | null = null;
 
@@ -114,7 +114,7 @@ class CapitalsPool implements WorkerPool {
 
 const ANY = { type: 'object', additionalProperties: true };
 
-/** One of each effect. */
+/** Defines one procedure of each effect class. */
 const procedures = async (): Promise<Procedure[]> => {
   const applied = new Set<string>();
   const schemas = { arguments: ANY, result: ANY };
@@ -210,7 +210,7 @@ test('two masters with custom worker pools can call each other through the relea
   assert.match(name ?? '', /^\d\.txt$/);
 });
 
-/** What one member does, beside another one that does the same. */
+/** The program that each of the two members runs. */
 const takePart = async (cluster: Cluster): Promise<string[]> => {
   const { rank } = cluster;
   const other = 1 - rank;

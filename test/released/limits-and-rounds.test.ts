@@ -1,4 +1,7 @@
-/** The kinds of job that release d545acc added: an item that is done at its limit, and the state of `iterate`. */
+/**
+ * Tests archived jobs of the kinds introduced in release d545acc: an item that counts as done after
+ * reaching its time limit, and the stored state of `iterate`.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +30,7 @@ test(`an item from ${ARCHIVE} accepted at its timeout stays done until its --mak
     '0.1,done,0,,',
     '30,done,,SIGTERM,timeout',
   ]);
-  // `--clean` must leave the files of items that do not run.
+  // `--clean` must not remove the files of items that are not rerun.
   for (const name of ['0', '0.1', '30'])
     assert.deepEqual(linesIn(join(cwd, `made/${name}.txt`)), [name]);
   await print(cwd, 'verify --output out');
@@ -46,7 +49,7 @@ test(`iterate resumes from the round stored in ${ARCHIVE}`, async (context) => {
     return (JSON.parse(status) as { iteration?: { storedRound: number } }).iteration?.storedRound;
   };
   assert.equal(await storedRound(), 12);
-  // The sum of 0 to 19, of which the stored array has the first twelve terms.
+  // 190 is the sum of 0 to 19. The first twelve terms come from the stored array.
   assert.equal(runMember(cwd, 20), '190\n');
   assert.equal(linesIn(join(cwd, 'ran')).join(' '), '12 13 14 15 16 17 18 19');
   assert.equal(await storedRound(), 20);

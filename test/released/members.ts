@@ -1,4 +1,7 @@
-/** The members that `exports.txt` cannot reach without an instance. The type check fails if one is gone. */
+/**
+ * Lists the released instance properties and methods, which `exports.txt` cannot cover. The type
+ * check fails if one is removed.
+ */
 import type {
   Cluster,
   ClusterEnd,

@@ -1,4 +1,7 @@
-/** The command line of `python -m flockstep.mpi`, and the `mpi4py` that its ranks import. */
+/**
+ * Checks the backward compatibility of the `python -m flockstep.mpi` command line, and of the
+ * `mpi4py` module that its ranks import.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -23,7 +26,10 @@ if __name__ == "__main__":
         print(pool.num_workers, pool.submit(abs, -7).result())
 `;
 
-/** The files are copied, because in their folder `flockstep` is an old client. */
+/**
+ * Copies the files to a temporary directory, because in test/released, `import flockstep` would
+ * find an old client.
+ */
 const prepare = (context: TestContext, ...files: string[]) => {
   const path = temporaryDirectory(context);
   for (const file of files) copyFileSync(join(folder, file), join(path, file));

@@ -1,4 +1,7 @@
-/** Flags and exported names of the releases: lists beside this file. */
+/**
+ * Checks that the flags and exported names of earlier releases still exist. They are listed in text
+ * files in this directory.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -14,7 +17,7 @@ test('every command accepts its released flags', async () => {
   const commands = new Set(rows.map(([command]) => command ?? ''));
   assert.equal(commands.size, 25);
   const accepted = async (command: string, words: readonly string[]): Promise<string> => {
-    // With --help a command does nothing, but an unknown flag is refused before that.
+    // --help prevents the command from running, but unknown flags are still rejected.
     const { status, stderr } = await runCommand([command, ...words, '--help']);
     return status === 0 ? '' : stderr;
   };
@@ -25,7 +28,7 @@ test('every command accepts its released flags', async () => {
   assert.match(await accepted('run', ['--no-such-flag']), /no-such-flag/);
 });
 
-// With --help, no value is checked.
+// Flag values need a separate test, because --help skips their validation.
 test('--accept-exit and --batch-system still accept the values from release d545acc', async (context) => {
   const line = 'submit --dry-run --output out --accept-exit any,timeout,memory --batch-system lsf';
   assert.match(await print(temporaryDirectory(context), `${line} -- echo ::: a`), /bsub/);
@@ -48,7 +51,8 @@ test('every released name is exported', async () => {
 });
 
 test('the Python package keeps its names and parameters', { skip: missingCloudpickle }, () => {
-  // As a file, the script would import the old client beside it.
+  // Pass the script on standard input. If run as a file, it would import the old client in its
+  // directory.
   const today = execFileSync(PYTHON, ['-B', '-'], {
     input: readFileSync(join(folder, 'names.py')),
     cwd: PACKAGE_PATH,

@@ -1,6 +1,7 @@
 /**
- * Every option that a program could give at release 818a2a4, as it had to write them, and those that the
- * releases up to d545acc added: this file compiles as long as such a program does.
+ * A compile-time compatibility check. It uses every library option of release 818a2a4 as programs
+ * had to write it, plus the options added up to d545acc. If this file compiles, so do those
+ * programs.
  */
 import { join } from 'node:path';
 import {
@@ -32,7 +33,7 @@ export interface Dirs {
   readonly output: string;
 }
 
-/** All that had to be given to `runMaster`; the rest could be left out. */
+/** The options that `runMaster` required in that release. */
 export const masterOptions = (size: number, rank: number): MasterOptions => ({
   run: 'released',
   size,
@@ -124,7 +125,8 @@ export const joinOptions = (dirs: Dirs, size: number, rank: number): JoinOptions
   shutdownGraceMs: 30_000,
 });
 
-// The options of release 399451b. They are only compiled, so some of them exclude each other.
+// The options of release 399451b. They are only type-checked, so it does not matter that some are
+// mutually exclusive.
 
 const { signal } = new AbortController();
 

@@ -1,4 +1,7 @@
-/** Produces every output for programs from stored and new jobs, and collects the fields. */
+/**
+ * Generates every kind of machine-readable output, from both archived and new jobs, and collects
+ * its fields for fields.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,7 +22,7 @@ const COLUMNS =
 const COMMAND =
   'case $1 in ok) echo out; echo >"$2/file";; exit) echo err >&2; exit 3;; *) kill -SEGV $$;; esac';
 
-/** Output of a command line by its words; no word holds a space. */
+/** Runs a flockstep command line, split at spaces, and returns its standard output. */
 type Print = (line: string, ...more: string[]) => Promise<string>;
 
 const printerIn =
@@ -37,7 +40,7 @@ const addLines = (fields: Fields, path: string, text: string): void => {
   for (const line of text.trim().split('\n')) addValue(fields, path, JSON.parse(line));
 };
 
-/** Columns are text. */
+/** Adds the columns in a table's header line as string fields. */
 const addHeading = (fields: Fields, path: string, text: string, separator: string): void => {
   for (const name of text.split(/\r?\n/)[0]?.split(separator) ?? [])
     addValue(fields, `${path}.${name}`, '');
@@ -74,7 +77,7 @@ const READERS = [
   'explain',
 ];
 
-/** A killed job has masters, leases and a failure to report. */
+/** Uses an archived job that was killed, because it has masters, leases and a failure to report. */
 const addStoredJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-e16a3be.tgz'), '-C', path]);
@@ -83,7 +86,7 @@ const addStoredJob = async (context: TestContext, fields: Fields): Promise<void>
     addValue(fields, line.split(' ')[0] ?? '', JSON.parse(await print(line, '--json')));
 };
 
-/** Each line's fields go below its command and the state of the job. */
+/** Runs each command line with --json, and adds its fields under the path `command(state)`. */
 const addReports = async (
   fields: Fields,
   print: Print,
@@ -128,7 +131,7 @@ const addFormat5Jobs = async (context: TestContext, fields: Fields): Promise<voi
   for await (const result of job.follow({ wait: false })) addValue(fields, 'follow', result);
 };
 
-/** A pipeline with stored lines, named items and a freed step. */
+/** A pipeline with stored command lines, named items, and a step whose files `gc` has freed. */
 const addSharedJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const { path } = makeFixture(context, 0);
   execFileSync('tar', ['xzf', join(folder, 'state-eefef21.tgz'), '-C', path, 'shared']);
@@ -140,7 +143,7 @@ const addSharedJob = async (context: TestContext, fields: Fields): Promise<void>
   ]);
 };
 
-/** The calls of a map, and a command with a directory of its own. */
+/** The calls of a group's `map`, and a command with --workdir. */
 const addMappedJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const print = printerIn(unpack(context, 'state-399451b.tgz', 'group'));
   addLines(fields, 'map-jsonl', await print('results out --dir job --jsonl'));
@@ -149,7 +152,10 @@ const addMappedJob = async (context: TestContext, fields: Fields): Promise<void>
   ]);
 };
 
-/** An item that is done at its limit, a stored computation, the paths of a line, and a lost result. */
+/**
+ * An item that is done at its time limit, stored `iterate` state, the paths in a command line, and
+ * a lost result.
+ */
 const addLimitsAndRounds = async (context: TestContext, fields: Fields): Promise<void> => {
   const ofRounds = printerIn(unpack(context, 'state-d545acc.tgz', 'rounds'));
   await addReports(fields, ofRounds, 'rounds', ['status job']);
@@ -163,7 +169,7 @@ const addLimitsAndRounds = async (context: TestContext, fields: Fields): Promise
   await addReports(fields, print, 'lost', ['status new']);
 };
 
-/** A job with a master that answers. */
+/** A job with a live master that responds to requests. */
 const addLiveJob = async (context: TestContext, fields: Fields): Promise<void> => {
   const fixture = makeFixture(context, 3);
   const words = [
@@ -202,7 +208,7 @@ const addSubmittedJob = async (context: TestContext, fields: Fields): Promise<vo
   await addReports(fields, print, 'submitted', ['wait out']);
 };
 
-/** One agent that is asked for everything that needs no second master. */
+/** Sends one agent every kind of request that does not need a second master. */
 const addAgent = async (context: TestContext, fields: Fields): Promise<void> => {
   const [agent] = await startAgents(context, makeFixture(context, 0), 1, ['--json']);
   assert.ok(agent !== undefined);

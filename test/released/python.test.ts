@@ -1,4 +1,7 @@
-/** The released Python clients, copied beside this file, with today's agent, and the keys of calls. */
+/**
+ * Tests the copies of released Python clients in this directory against the current agent. Also
+ * checks that the keys of executor calls are unchanged.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { copyFileSync, readFileSync, rmSync } from 'node:fs';
@@ -74,7 +77,10 @@ for (const client of ['flockstep.py', 'flockstep-eefef21.py', ...GROUP_CLIENTS])
     runTwoMembers(context, client),
   );
 
-/** A member that misses a message or a change of the group waits without end. */
+/**
+ * A timeout is needed because a member that misses a message or a membership change would wait
+ * forever.
+ */
 const GROUP_TIMEOUT_MS = 300_000;
 
 const PRINTED_BY_ALL = {
@@ -126,7 +132,10 @@ const PRINTED = [
   },
 ];
 
-/** A client in `path` is imported before the package. */
+/**
+ * Runs group.py on three members. A client file in `path`, if any, takes precedence over the
+ * package.
+ */
 const runGroup = async (context: TestContext, python: string, path: string): Promise<void> => {
   copyFileSync(join(folder, 'group.py'), join(path, 'group.py'));
   const options = { dir: join(path, 'coordination'), output: join(path, 'out'), create: true };
@@ -211,7 +220,8 @@ test(
   'Executor calls keep the same keys and names across releases',
   { skip: missingCloudpickle },
   (context) => {
-    // As a file, the script would import the old client beside it.
+    // Pass the script on standard input. If run as a file, it would import the old client in its
+    // directory.
     const said = execFileSync(PYTHON, ['-B', '-'], {
       input: readFileSync(join(folder, 'calls.py')),
       cwd: temporaryDirectory(context),
@@ -224,7 +234,8 @@ test(
       string[]
     >;
     if (version in stored) return assert.deepEqual(lines, stored[version]);
-    // The versions of calls, and the identity of the last one, depend on Python's byte code.
+    // On other Python versions, compare only the parts of the keys that do not depend on bytecode.
+    // This excludes each call's version, and the last call's identity.
     const identities = (all: string[] = []): string[] =>
       all.slice(0, -1).map((line) => line.slice(12, 44));
     assert.deepEqual(identities(lines), identities(stored['3.11']));

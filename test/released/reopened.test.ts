@@ -1,4 +1,7 @@
-/** Release d545acc has finished the items a, b and c, and was stopped after a in a `--rerun all`. */
+/**
+ * Tests an archived job from release d545acc. It completed the items `a`, `b` and `c`, and a later
+ * `--rerun all` was stopped after `a`.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';

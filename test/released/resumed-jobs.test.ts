@@ -1,9 +1,10 @@
 /**
- * Jobs of every released format resume without running a finished item again, wherever they are.
+ * Tests that jobs in every released storage format resume without rerunning finished items, even
+ * after being moved.
  *
- * Each job is unpacked at another path than the one at which it was stored. It runs there until it is
- * stopped, changes its place once more, and then runs to its end. The second change also covers the
- * records that the present code has added to the job. The short form stops one job of each format.
+ * Each archived job is unpacked away from its original path. It runs there, is stopped, is moved
+ * again, and then runs to completion. The second move also tests the records that the current code
+ * has added. Unless FLOCKSTEP_TEST_LONG=1, only one job per format gets the stopped run.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -27,7 +28,7 @@ import { MountFixture, mountsMissing } from '../support/mounts.ts';
 import { cleanEnvironment } from '../support/processes.ts';
 import { folder } from './support.ts';
 
-/** Where a command line finds a job. */
+/** The paths with which a command line refers to a job. */
 interface Dirs {
   readonly cwd: string;
   /** The directory that holds the inputs, as a prefix of their paths. */
@@ -40,9 +41,9 @@ interface StoredJob {
   readonly name: string;
   readonly words: (dirs: Dirs) => string[];
   readonly stdin?: (dirs: Dirs, names: readonly string[]) => string;
-  /** Items that had ended when the job was stored. */
+  /** The number of items that were finished when the job was archived. */
   readonly finished: number;
-  /** At its end. */
+  /** The expected numbers of done and failed items once the job completes. */
   readonly done: number;
   readonly failed: number;
 }
@@ -103,7 +104,7 @@ const JOBS: readonly StoredJob[] = [
   { ...WITH_SOURCES, name: 'killed', finished: 13, done: 54, failed: 6 },
   { ...WITH_SOURCES, name: 'table', words: ofTable, finished: 10, done: 60, failed: 0 },
   { ...WITH_SOURCES, name: 'tree', words: ofTree, finished: 14, done: 63, failed: 0 },
-  // Its masters died with many committed items, whose files were stored before the commit.
+  // This job's masters died with many committed items, whose files were stored before the commit.
   { ...WITH_KEPT_ITEMS, name: 'killed', finished: 20, done: 54, failed: 6 },
   ...inLongForm(
     { ...WITH_KEPT_ITEMS, name: 'finished', finished: 40, done: 36, failed: 4 },
@@ -123,7 +124,10 @@ const JOBS: readonly StoredJob[] = [
 interface Relocation {
   readonly title: string;
   readonly needsMounts?: true;
-  /** The archive is unpacked in `first` below the fixture. */
+  /**
+   * Relocates the job, which was unpacked in the fixture's `first` directory, and returns its new
+   * paths.
+   */
   readonly apply: (fixture: MountFixture, name: string) => Dirs;
 }
 
@@ -177,8 +181,9 @@ const RELOCATIONS: readonly Relocation[] = [
 const BEFORE_STOP = 4;
 
 /**
- * Every stored command calls `sleep` once. This one records the item instead, so that the commands stay
- * as they were stored, and it holds the later executions of the first run until that run is stopped.
+ * Returns a stub for `sleep`, which every archived command calls once. The stub logs the item, so
+ * the commands themselves need no changes. It also holds back the first run's later executions
+ * until that run is stopped.
  */
 const sleepScript = (root: string): string => `#!/bin/sh
 echo "$FLOCKSTEP_ITEM" >>"${root}/ran"
@@ -206,7 +211,7 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
 
   const first = relativeTo(join(root, 'first', job.name));
   const names = job.stdin === undefined ? [] : readdirSync(join(first.cwd, 'in')).toSorted();
-  // While another test's command runs, `process.env` has that test's PATH.
+  // Avoid `process.env`, which has a concurrent test's PATH while that test runs a command.
   const environment = { PATH: `${root}/bin:${cleanEnvironment['PATH']}` };
   const lineAt = (dirs: Dirs): string[] => [
     ...['run', '--output', dirs.output, '--workers', '2', '--member-ttl', '10', '--json'],
@@ -256,7 +261,8 @@ const resume = async (context: TestContext, job: StoredJob, move: Relocation): P
   }
 };
 
-// Most of the time of a killed job is the wait for its dead masters.
+// Run concurrently, because resuming a killed job mostly involves waiting for its dead masters to
+// time out.
 describe('resuming a job from an older release reruns no finished item', { concurrency: 3 }, () => {
   for (const [jobIndex, job] of JOBS.entries())
     for (const [moveIndex, move] of RELOCATIONS.entries()) {

@@ -1,4 +1,7 @@
-/** Scripts as they were written for release 818a2a4: commands, what they publish, reports, exit statuses. */
+/**
+ * Tests that scripts written for release 818a2a4 still work. Covers commands, published files,
+ * reports and exit statuses.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +24,7 @@ import {
   type PublishedResult,
 } from './support.ts';
 
-/** A fixture with inputs of the given contents by name. */
+/** Creates a fixture from a map of input names to contents. */
 const fixtureWith = (context: TestContext, inputs: Readonly<Record<string, string>>): Fixture => {
   const fixture = makeFixture(context, 0);
   for (const [name, content] of Object.entries(inputs)) {
@@ -161,7 +164,7 @@ test('an interrupted run exits with status 75, and the same command resumes it',
   assert.equal(status.status, 0);
   const running = JSON.parse(status.stdout) as { state: string; items: { leased: number } };
   assert.equal(running.state, 'running');
-  // Two signals: the command that runs would never end by itself.
+  // Send a second signal to terminate the running command, which would never exit by itself.
   first.child.kill('SIGTERM');
   first.child.kill('SIGINT');
   const interrupted = await first.ended;
@@ -194,7 +197,7 @@ test('run accepts a list on stdin together with every option from release 818a2a
   const ended = await flockstep(context, words, { stdin }).ended;
   const report = reportIn(ended);
   assert.deepEqual([ended.status, report.run, report.epoch], [0, 'night', epoch]);
-  // The file that the first one left is an item.
+  // The file written by the first item becomes a third item.
   assert.deepEqual([report.items, report.published, report.failed], [3, 3, 0]);
   assert.deepEqual(
     resultsIn(fixture.output).map(({ item, exitStatus }) => [item, exitStatus]),

@@ -1,6 +1,7 @@
 /**
- * Jobs as release 818a2a4 stored them are opened whole. Each was begun in its own folder with
- * `flockstep run --input in --output out --masters 2 --workers 2 --max-attempts 2 --json -- ../cmd.sh {} {out}`.
+ * Tests that jobs stored by release 818a2a4 are still fully readable. Each was started in its own
+ * directory with `flockstep run --input in --output out --masters 2 --workers 2 --max-attempts 2
+ * --json -- ../cmd.sh {} {out}`.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -31,9 +32,9 @@ interface StoredJob {
   readonly path: string;
   readonly output: string;
   readonly coordination: string;
-  /** A command line in the folder of the job. */
+  /** Runs flockstep in the job's directory. */
   readonly flockstep: (words: readonly string[], stdin?: string) => Promise<Ended>;
-  /** What a command says as JSON. */
+  /** Runs a command with --json and returns the parsed output. */
   readonly reported: (
     words: readonly string[],
     status?: number,
@@ -76,7 +77,7 @@ const runAgain = (job: StoredJob, more: readonly string[] = []): Promise<Ended> 
     ...['--max-attempts', '2', ...more, '--json', '--', '../cmd.sh', '{}', '{out}'],
   ]);
 
-/** Whatever is published, by its path below the output directory. */
+/** Returns the contents of all published files, keyed by their path in the output directory. */
 const publishedFiles = (job: StoredJob): Map<string, string> =>
   new Map(
     ['results', 'files']
@@ -85,7 +86,10 @@ const publishedFiles = (job: StoredJob): Map<string, string> =>
       .map((path) => [relative(job.output, path), readFileSync(path, 'latin1')]),
   );
 
-/** What `cmd.sh` makes of an input: its output and whether it leaves a copy; null: it fails. */
+/**
+ * Predicts what `cmd.sh` prints for an input and whether it writes a copy. Returns null if it fails
+ * on that input.
+ */
 const workOf = (name: string): { stdout: string; copies: boolean } | null => {
   const number = basename(name, '.txt');
   if (number.endsWith('7')) return null;
@@ -94,7 +98,7 @@ const workOf = (name: string): { stdout: string; copies: boolean } | null => {
   return { stdout: `${copies ? 'copied' : 'seen'} ${number}\n`, copies };
 };
 
-/** One result for each item that left output, with the content that its command made. */
+/** Asserts that every item that produced output has one result, with the expected content. */
 const checkResults = (job: StoredJob): void => {
   const expected = readdirSync(join(job.path, 'in'))
     .toSorted()
@@ -118,7 +122,7 @@ const checkResults = (job: StoredJob): void => {
   assert.deepEqual(published, expected);
 };
 
-/** The job is over, as each command that reads it says. */
+/** Asserts that each command that reads the job reports it as finished. */
 const checkEnd = async (job: StoredJob, published: number, failed: number): Promise<void> => {
   const { coordination } = job;
   const items = published + failed;
@@ -168,20 +172,23 @@ const checkKept = (before: ReadonlyMap<string, string>, job: StoredJob): void =>
   for (const [path, content] of before) assert.equal(after.get(path), content, path);
 };
 
-/** Stored files that `inspect` could read at the release: no contents, no snapshots of a ledger. */
+/**
+ * Lists the stored files that this release's `inspect` could read, which excludes user data and
+ * ledger snapshots.
+ */
 const recordsOf = (job: StoredJob): string[] =>
   filesBelow(job.path)
     .map((path) => relative(job.path, path))
     .filter((path) => /^(out|coordination)\//.test(path))
     .filter((path) => !/\/(files|inputs)\/|\/copy\.txt$|\.jsonl$/.test(path));
 
-// Each has a copy of its own; most of their time they wait.
+// These tests run concurrently, because each has its own copy of the job and mostly waits.
 describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
   it('a killed job resumes and finishes each item exactly once', async (context) => {
     const job = open(context, 'killed');
     const before = publishedFiles(job);
     assert.equal(before.size, 21);
-    // The dead are waited for until this time is over.
+    // Use a short TTL, because the run waits that long for the dead masters.
     await checkRun(job, await runAgain(job, ['--member-ttl', '10']), [54, 6]);
     checkKept(before, job);
   });
@@ -242,7 +249,7 @@ describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
     const { items, published, failed, remaining } = reportIn(ended);
     assert.deepEqual([ended.status, items, published, failed, remaining], [1, 44, 40, 4, 0]);
     checkKept(before, job);
-    // Each input that ends in 3 left another one; each that ends in 7 failed.
+    // Inputs whose number ends in 3 produced a child input, and those ending in 7 failed.
     const expected = names.flatMap((name) => {
       const number = basename(name, '.txt');
       if (number.endsWith('7')) return [];
@@ -262,7 +269,7 @@ describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
     const { path, output } = open(context, 'tickets');
     const place = { path, output, input: join(path, 'in') };
     const { answer, outcome } = await takeTickets(place, 1, { stops: false });
-    // Three were taken before the job was stored.
+    // Three tickets were taken before the job was archived.
     assert.deepEqual(answer, { kind: 'replied', ok: true, result: { first: 3 } });
     assert.deepEqual([outcome.exitCode, outcome.summary?.done], [0, 8]);
     assert.equal(resultsIn(output).length, 8);

@@ -1,4 +1,7 @@
-/** What the tests of released behaviour share. They know the product by its package name and its command line. */
+/**
+ * Shared helpers for the backward compatibility tests, which use flockstep only through its package
+ * name and CLI.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -9,10 +12,10 @@ import { command } from '../support/command.ts';
 import { temporaryDirectory } from '../support/fs.ts';
 import { cleanEnvironment } from '../support/processes.ts';
 
-/** The sources of these tests, with the files that are not compiled. */
+/** The source directory of these tests, which also contains their archives and other data files. */
 export const folder = resolve(import.meta.dirname, '../../../test/released');
 
-/** Lines of a list beside the tests, as words. */
+/** Reads a list file from that directory, and splits each line into words. */
 export const rowsOf = (list: string): string[][] =>
   readFileSync(join(folder, list), 'utf8')
     .trim()
@@ -26,14 +29,16 @@ export const unpack = (context: TestContext, archive: string, name: string): str
   return join(root, name);
 };
 
-/** The output of a command line that must succeed. No word of `line` holds a space. */
+/**
+ * Runs a command line, split at spaces, asserts that it succeeds, and returns its standard output.
+ */
 export const print = async (cwd: string, line: string, ...more: string[]): Promise<string> => {
   const { status, stdout, stderr } = await command([...line.split(' '), ...more], { cwd });
   assert.equal(status, 0, stderr);
   return stdout;
 };
 
-/** The output of the program `member.mjs` of a stored group, with today's library. */
+/** Runs an archived group's `member.mjs` against the current library, and returns its output. */
 export const runMember = (cwd: string, count: number): string => {
   const { status, stdout, stderr } = spawnSync(process.execPath, ['member.mjs', `${count}`], {
     cwd,
@@ -75,7 +80,7 @@ export interface PublishedResult {
   }[];
 }
 
-/** `results/*` of an output directory, each `*.json` in it, by the name of the input. */
+/** Reads all result records in an output directory, sorted by input name. */
 export const resultsIn = (output: string): PublishedResult[] => {
   const results = join(output, 'results');
   return readdirSync(results)
@@ -85,11 +90,13 @@ export const resultsIn = (output: string): PublishedResult[] => {
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
 };
 
-/** A file that a command left in its {out}. */
+/** Reads a stored {out} file by its digest. */
 export const contentIn = (output: string, digest: string): string =>
   readFileSync(join(output, 'files', digest.slice(0, 2), digest), 'utf8');
 
-/** What each command says with --json: fields and their types, without values. */
+/**
+ * Samples of each command's --json output. Only the fields and their types matter, not the values.
+ */
 export const samples = JSON.parse(readFileSync(join(folder, 'reports.json'), 'utf8')) as Readonly<
   Record<string, unknown>
 >;
@@ -98,8 +105,8 @@ const typeOf = (value: unknown): string =>
   value === null ? 'null' : Array.isArray(value) ? 'list' : typeof value;
 
 /**
- * Where `value` lacks a field of a released sample or holds another type there. Null in the sample says
- * nothing of the type; the first element of a list stands for all.
+ * Lists the fields of a released sample that are missing from `value` or have a different type. A
+ * null in the sample matches any type. Only the first element of each array is compared.
  */
 export const missingFields = (sample: unknown, value: unknown, path = 'it'): string[] => {
   if (sample === null && value !== undefined) return [];

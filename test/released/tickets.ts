@@ -1,4 +1,7 @@
-/** A program whose masters hand out numbers: what it has given is state of the job. */
+/**
+ * A test program whose masters hand out sequential ticket numbers. The counter is persisted in the
+ * job.
+ */
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -19,13 +22,16 @@ const object = (properties: object): object => ({
   properties,
 });
 
-/** One master takes so many numbers from itself; then its job ends, or stops at once. */
+/**
+ * Runs one master, which calls itself to take `count` tickets. It then completes the job, or stops
+ * immediately if `stops` is set.
+ */
 export const takeTickets = async (
   dirs: Dirs,
   count: number,
   { stops }: { stops: boolean },
 ): Promise<{ answer: CallResult | null; outcome: MasterOutcome }> => {
-  // The first item waits for the answer: a call ends with the job.
+  // The first item waits for the reply, because the call would be aborted if the job ended first.
   const answered = join(dirs.path, 'answered');
   rmSync(answered, { force: true });
   const options: MasterOptions = {

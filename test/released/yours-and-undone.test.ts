@@ -1,4 +1,7 @@
-/** The kinds of job that release 0.3.0 added: a kept correction, and a rerun that was stopped and undone. */
+/**
+ * Tests archived jobs of the kinds introduced in release 0.3.0: one with a user's correction saved
+ * as a `.yours` file, and one with a rerun that was stopped and undone.
+ */
 import assert from 'node:assert/strict';
 import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,8 @@
 /**
  * node busy-group-member.js RANK DIRECTORY REPORT
  *
- * One member of busy-group.ts, with default options. It checks one collective after another and keeps
- * its Progress in REPORT, until some member finds REPORT.stop.
+ * One member of the group in busy-group.ts, with default options. It runs and checks collectives in
+ * a loop, writing its `Progress` to the file REPORT, until any member finds the file REPORT.stop.
  */
 import assert from 'node:assert/strict';
 import { existsSync, renameSync, writeFileSync } from 'node:fs';
@@ -10,7 +10,7 @@ import { FlockstepError, join } from 'flockstep/group';
 
 export interface Progress {
   readonly size: number;
-  /** At this size. */
+  /** The number of rounds completed at the current group size. */
   readonly rounds: number;
 }
 
@@ -40,7 +40,8 @@ const runRounds = async (): Promise<void> => {
   }
 };
 
-// Only the kill may interrupt the rounds. Any later error ends the program.
+// The rounds may fail only once, when the test kills a member. Any later error terminates the
+// program.
 await assert.rejects(runRounds(), FlockstepError);
 await cluster.recover();
 await runRounds();

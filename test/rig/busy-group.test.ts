@@ -1,4 +1,7 @@
-/** A busy group on real NFS clients. Each test waits out a grace period of the server. */
+/**
+ * Tests a busy group on real NFS clients. Each test has to wait through the server's grace period
+ * after a restart.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { skipUnlessLong } from '../support/long.ts';

@@ -1,6 +1,7 @@
 /**
- * Four members on two NFS clients run collectives without a pause. Root is killed with its agent, and
- * then the server restarts. Both happen while registers are being read directly [P-340].
+ * Four members on two NFS clients run collectives continuously. The root member and its agent are
+ * killed, and then the server restarts. Both happen while the members are reading each other's
+ * state files (registers) with direct I/O [P-340].
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -11,9 +12,12 @@ import { output, sleep, waitFor, type Client, type Rig, type Running } from './r
 const MEMBER = join(import.meta.dirname, 'busy-group-member.js');
 const ROUNDS_PER_STEP = 50;
 const TIMEOUT_MS = 400_000;
-/** Longer than the grace period, so that a renewal of the proof falls into it. */
+/** Longer than the NFS grace period, so that a lock proof is renewed during it. */
 const RESTART_MS = 110_000;
-/** Kills every process whose environment has the variable `$0`: the rig gives each member its own. */
+/**
+ * Kills every process whose environment contains the assignment `$0`. Each member has a distinct
+ * value of RIG_MEMBER.
+ */
 const KILL_MEMBER = 'kill -9 $(grep -lzx "$0" /proc/[0-9]*/environ | cut -d/ -f3)';
 
 interface Member {

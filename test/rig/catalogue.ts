@@ -1,4 +1,7 @@
-/** All rigs by name, in the order in which they are run. */
+/**
+ * Lists all rigs in the order in which they run. A rig is a real shared file system with two
+ * clients, started on this machine (see rig.ts).
+ */
 import { accessSync, constants, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { spawnSync } from 'node:child_process';
@@ -52,7 +55,7 @@ const isOnPath = (program: string): boolean =>
     }
   });
 
-/** Namespaces in which a rig lives: whatever it starts ends with it. */
+/** Runs a rig in its own namespaces, so that everything it starts is destroyed when it exits. */
 export const UNSHARE = [
   'unshare',
   ...['--mount', '--net', '--uts', '--ipc', '--pid', '--fork', '--kill-child', '--mount-proc'],
@@ -60,12 +63,15 @@ export const UNSHARE = [
 
 const BASICS = { unshare: 'util-linux', nsenter: 'util-linux', ip: 'iproute2', bash: 'bash' };
 
-/** User-mode Linux 6.1 has no room for the registers of AMX, and panics at its first process. */
+/**
+ * Detects whether guest kernels crash on this CPU. User-mode Linux 6.1 cannot save the AMX
+ * registers, and panics when it starts its first process.
+ */
 const guestsPanic = (): boolean => {
   if (!/\bamx_tile\b/.test(readFileSync('/proc/cpuinfo', 'utf8'))) return false;
   const directory = mkdtempSync(join(tmpdir(), 'flockstep-guest-'));
   const words = ['mem=64M', `uml_dir=${directory}`, 'rootfstype=hostfs', 'ro', 'init=/bin/true'];
-  // A guest that ends sends a signal to its whole process group.
+  // Use setsid, because an exiting guest signals its whole process group.
   const { stdout } = spawnSync('setsid', ['linux.uml', ...words, 'con=null', 'con0=null,fd:1'], {
     encoding: 'utf8',
     timeout: 120_000,

@@ -1,4 +1,7 @@
-/** The disk behind a server: a sparse image of its own, which can be filled. */
+/**
+ * Creates a sparse disk image for a test file server, and provides faults that fill it or make it
+ * read-only.
+ */
 import { spawnSync } from 'node:child_process';
 import {
   closeSync,
@@ -17,15 +20,16 @@ import type { Fault } from './rig.ts';
 export interface Disk {
   readonly directory: string;
   /**
-   * What a kernel does after an error of the disk; nobody is asked to close files first. What was written
-   * until then is on the disk: a server that answers before that would lose it, and did.
+   * Makes the disk read-only as the kernel does after a disk error, even while files are open.
+   * Earlier writes are flushed first, because a server that acknowledges unflushed writes has been
+   * seen to lose them.
    */
   readonly makeReadOnly: () => void;
-  /** Nothing may be open on it. */
+  /** Checks the disk and remounts it. All files on it must be closed. */
   readonly mountAgain: () => void;
 }
 
-/** An ext4 image, mounted by a loop device. */
+/** Creates an ext4 image and mounts it through a loop device. */
 export const makeDisk = (directory: string, sizeMiB: number): Disk => {
   const point = join(directory, 'disk');
   mkdirSync(point);
@@ -46,7 +50,7 @@ export const makeDisk = (directory: string, sizeMiB: number): Disk => {
     },
     mountAgain: () => {
       run('umount', point);
-      // Status 1: what it found is mended.
+      // Ignore the exit status, because e2fsck exits with 1 after repairing errors.
       spawnSync('e2fsck', ['-p', image], { stdio: 'ignore' });
       mount();
     },
@@ -57,7 +61,7 @@ const BLOCK = Buffer.alloc(1 << 20, 1);
 const SMALL = Buffer.alloc(4096, 1);
 
 const fill = (path: string): void => {
-  // Takes nearly all blocks without writing them. The writes below take the rest.
+  // Allocate nearly all free blocks without writing them. The writes below consume the rest.
   const { bavail, bsize } = statfsSync(dirname(path));
   spawnSync('fallocate', ['-l', `${bavail * bsize}`, path], { stdio: 'ignore' });
   const descriptor = openSync(path, 'a');
@@ -83,7 +87,10 @@ export const fillDisk = (directory: string): Pick<Fault, 'begin' | 'heal' | 'cou
   heal: async () => rmSync(join(directory, 'filler'), { force: true }),
 });
 
-/** The disk of a server turns read-only; healed with the server down. */
+/**
+ * Returns a fault that makes a server's disk read-only. Healing it stops the server, remounts the
+ * disk and restarts the server.
+ */
 export const breakDisk = (
   disk: Disk,
   whose: string,

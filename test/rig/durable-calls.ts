@@ -1,12 +1,13 @@
 /**
- * One of two masters of a rig that measure durable calls beside raw appends: the journal of the one that
- * answers lies on the shared file system, as by default, and so does the file of the raw appends, which
- * that same process writes through the same mount.
+ * One of two masters that compare the throughput of durable calls with that of plain file appends.
+ * The callee's journal is on the shared file system, as it is by default. The callee also performs
+ * the plain ("raw") appends, through the same mount.
  *
  *   node durable-calls.js RANK DIRECTORY LOCAL
  *
- * Rank 0 calls, and prints a CallRates when it is through. Blocks take turns, each as long as the others, so
- * that all see the same machine; while rank 1 appends, rank 0 waits for nothing and asks for nothing.
+ * Rank 0 makes the calls, and prints a `CallRates` at the end. The measurements alternate in time
+ * blocks of equal length, so that machine load affects them equally. While rank 1 appends, rank 0
+ * has no calls outstanding.
  */
 import { mkdirSync, unlinkSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -22,11 +23,17 @@ import type { CallRates } from './scenarios.ts';
 
 const BLOCKS = 7;
 const BLOCK_MS = 1_000;
-/** Code is compiled, the carrier chosen, the pace of syncs known. */
+/**
+ * Time for the code to be JIT-compiled, the write mode to be chosen and the sync latency to be
+ * measured.
+ */
 const WARM_UP_MS = 6_000;
-/** After a block of appends, until they are asked for. */
+/** Extra time allowed for a block of appends before rank 0 asks for the result. */
 const SLACK_MS = 300;
-/** The journal's file has room as well, so that a sync has no new size to make durable. */
+/**
+ * Space to preallocate. The journal preallocates too, so that a sync does not have to persist a new
+ * file size.
+ */
 const ROOM_BYTES = 8 * 1024 * 1024;
 const LIMIT_MS = 300_000;
 
@@ -38,11 +45,13 @@ mkdirSync(input, { recursive: true });
 if (rank === 0) writeFileSync(join(input, 'only'), 'only\n');
 
 const end = new AbortController();
-/** Rank 0 has measured: it stops, and this master with it. */
+/** Set once rank 0 has finished measuring. Rank 0 then stops, and so does this master. */
 let isOver = false;
 let epoch = '';
 
-/** As many for each second as were through within a block. */
+/**
+ * Runs `one` repeatedly and concurrently for `durationMs`, and returns the completions per second.
+ */
 const rateOf = async (one: () => Promise<void>, durationMs = BLOCK_MS): Promise<number> => {
   const fromMs = performance.now();
   let count = 0;
@@ -61,7 +70,7 @@ const appended = async (roomBytes: number): Promise<number> => {
   const path = join(journal, 'raw');
   const appender = new GroupAppender(path, roomBytes);
   try {
-    // The room is durable before the clock runs.
+    // Sync the preallocated space before timing starts.
     await appender.append(lines[0] as Buffer);
     let next = 0;
     return await rateOf(() => appender.append(lines[next++ % lines.length] as Buffer));
@@ -81,7 +90,7 @@ const numbers = { arguments: NUMBER, result: NUMBER } as const;
 let appending = Promise.resolve(0);
 const answered = [
   ...procedures,
-  /** Begins a block of raw appends, in a file with so much room. */
+  /** Starts a block of raw appends to a file with `value` bytes preallocated. */
   await defineProcedure({
     name: 'raw.begin',
     effect: 'none',

@@ -1,10 +1,15 @@
 /**
- * Injects a fault into the file system under a job on both clients, heals it and resumes the job.
+ * Injects a file system fault while a job runs on both clients of a rig (a test file system; see
+ * rig.ts), then repairs the fault and resumes the job.
  *
- * A fault is handled safely if no item is published twice or replaced, every result ran to its end
- * under its own token, `verify` finds nothing, and every master ends with an expected status within its
- * bound. Surviving it takes more: see `outcomeOf`. A fault counts as detected at the first new view or
- * the first master that fails.
+ * A fault is handled safely if:
+ * - no result is published twice or replaced;
+ * - every result comes from a command that ran to completion under that result's lease token;
+ * - `verify` finds no problems;
+ * - every master exits with an expected status within its time limit.
+ *
+ * Surviving a fault is a stricter condition: see `outcomeOf`. A fault counts as detected when a new
+ * view appears or a master fails, whichever comes first.
  */
 import assert from 'node:assert/strict';
 import { MEMBERSHIP_DEFAULTS } from '../../src/coordinator/members/options.ts';
@@ -15,17 +20,25 @@ import { sleep, type Ended, type Fault, type FaultName, type Rig, type Running }
 interface Times {
   readonly ttlSeconds: number;
   readonly renewSeconds: number;
-  /** Whoever is still there has noticed a fault by then, and has ended if it cannot go on. */
+  /**
+   * The time within which every surviving master must detect a fault, and exit if it cannot
+   * continue.
+   */
   readonly boundSeconds: number;
 }
 
-/** What a master says when its view waits for the next one, for 2 x TTL + cluster timeout at most. */
+/**
+ * The message that a master logs when it suspends work until the next view. It waits at most twice
+ * the TTL plus the cluster timeout.
+ */
 const SUSPENDED = /until the lock of the shared directory is proved again/;
 
 const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
-  // Silence for the TTL, a heartbeat, the slowest visibility measured, commands that are let die.
+  // The sum of the TTL, one heartbeat, the longest measured delay before a write is visible, and
+  // the time for commands to terminate.
   const memberSeconds = ttlSeconds + 0.25 + 5 + 4;
-  // The next renewal is due, does not come about within a third of the TTL, and all leave.
+  // The sum of the time until the next renewal, its timeout of a third of the TTL, and the time for
+  // all masters to exit.
   const lockSeconds = renewSeconds * 1.1 + ttlSeconds / 3 + 4;
   const boundSeconds = Math.round(Math.max(memberSeconds, lockSeconds) * 10) / 10;
   return { ttlSeconds, renewSeconds, boundSeconds };
@@ -34,19 +47,26 @@ const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
 /** At the default interval, these short jobs would end before their first renewal. */
 const RENEW_SECONDS = 20;
 
-/** A TTL below the default would ask for quick failure. The manual recommends a longer one for CephFS. */
+/**
+ * Never use a TTL below the default, because that opts into failing quickly. The manual recommends
+ * a longer TTL for CephFS.
+ */
 const timesFor = ({ hangsMs = 0 }: Rig): Times =>
   timesOf(Math.max(MEMBERSHIP_DEFAULTS.memberTtlMs, 2 * hangsMs) / 1_000, RENEW_SECONDS);
 
 /** After a fault has ended, a client may still wait for TCP's backoff (120 s) and a grace period. */
 const HEALED_SECONDS_MAX = 300;
-/** The run that finishes the job afterwards, on whatever load the machine has. */
+/**
+ * The time limit for the run that finishes the job after the fault. It allows for a heavily loaded
+ * machine.
+ */
 const RESUMED_SECONDS_MAX = 600;
 const ITEMS = 240;
 const ITEMS_SLOW = 64;
 /**
- * 0 finished, 69 a directory cannot be used (read-only), 70 control lost, 75 stopped resumably. No fault
- * lasts as long as the outage timeout, so the watchdog must not kill a master.
+ * The acceptable exit statuses: 0 (finished), 69 (unusable directory, such as a read-only one), 70
+ * (coordination lost) and 75 (stopped, resumable). No fault lasts as long as the outage timeout, so
+ * the watchdog must not kill a master.
  */
 const HONEST = [0, 69, 70, 75];
 const NOT_ENDED = 'did not end';
@@ -54,13 +74,16 @@ const NOT_ENDED = 'did not end';
 export interface FaultPlan {
   readonly name: string;
   readonly fault: FaultName;
-  /** Null: until every master has ended, or the bound is over. */
+  /**
+   * How long the fault lasts. If null, it lasts until every master has exited or the time limit
+   * expires.
+   */
   readonly holdSeconds: number | null;
-  /** Nobody can go on as if nothing had happened. */
+  /** Whether the fault is severe enough that the masters must detect it. */
   readonly isNoticed: boolean;
 }
 
-/** What a file system may hide completely: its calls take longer. */
+/** Faults that a file system may mask completely, so that operations merely take longer. */
 const UNNOTICED: readonly FaultName[] = ['server-restart', 'server-pause'];
 
 export const plansOf = (rig: Rig): FaultPlan[] => {
@@ -80,7 +103,7 @@ export const plansOf = (rig: Rig): FaultPlan[] => {
     plan('server paused for 45 s', 'server-pause', 45),
     plan('disk full', 'disk-full', null),
     plan('read-only', 'read-only', null),
-    // Last: the client does not come back.
+    // This must be last, because the killed client does not come back.
     plan('client killed', 'client-kill', null),
   ];
   return plans.filter(({ fault }) => rig.faults[fault] !== undefined);
@@ -88,12 +111,12 @@ export const plansOf = (rig: Rig): FaultPlan[] => {
 
 export interface MasterEnd {
   readonly client: string;
-  /** Null: killed with its client, or by the rig because it did not end. */
+  /** Null if the master was killed, either with its client or because it failed to exit. */
   readonly status: number | null;
-  /** After the fault began. */
+  /** The time from the start of the fault until the master exited. */
   readonly seconds: number;
   readonly words: string;
-  /** Its view waited for the next one. */
+  /** Set if the master suspended work to wait for a new view. */
   readonly wasSuspended?: true;
 }
 
@@ -102,9 +125,12 @@ export interface FaultRecord {
   readonly what: string;
   /** Set when the record is saved. Records of 0.4.0 and earlier releases have no date. */
   readonly date?: string;
-  /** From its begin; null when it was not taken back. */
+  /** The time from the start of the fault until it was repaired, or null if it never was. */
   readonly healedAfterSeconds: number | null;
-  /** First sign that anybody noticed: a new view, or a master that ended other than with 0. */
+  /**
+   * The time until the first sign of detection: a new view, or a master exiting with a non-zero
+   * status.
+   */
   readonly detectedAfterSeconds: number | null;
   readonly boundSeconds: number;
   readonly ttlSeconds: number;
@@ -112,9 +138,9 @@ export interface FaultRecord {
   readonly masters: readonly MasterEnd[];
   readonly publishedBeforeResume: number;
   readonly executedAgain: number;
-  /** Runs that it took to finish the job afterwards. */
+  /** The number of runs needed to finish the job after the fault. */
   readonly resumes?: number;
-  /** What did not hold; empty is what is wanted. */
+  /** The requirements that were violated. Empty on success. */
   readonly violations: readonly string[];
 }
 
@@ -137,7 +163,10 @@ export const outcomeOf = ({
 };
 
 const rounded = (durationMs: number): number => Math.max(0, Math.round(durationMs / 100) / 10);
-/** Null for a master that has not ended although nothing was executed any more for a while. */
+/**
+ * Waits for the masters to exit. Returns null for any that is still running after
+ * HEALED_SECONDS_MAX without progress.
+ */
 const patiently = (
   masters: readonly Running[],
   progress: () => number,
@@ -156,13 +185,16 @@ const patiently = (
   return Promise.all(masters.map(({ ended }) => until(ended)));
 };
 
-/** When a second view was first seen on the client that is not at fault. */
+/**
+ * Polls the unaffected client for a second view. `stop` returns the time at which it was first
+ * seen.
+ */
 const watchViews = (rig: Rig, job: Job): { stop: () => Promise<number | null> } => {
   let seenAtMs: number | null = null;
   let stopped = false;
   const watch = async (): Promise<void> => {
     while (!stopped && seenAtMs === null) {
-      // It hangs while the server does not answer, and then says nothing.
+      // The listing hangs while the server is unresponsive, so give up on it after 5 seconds.
       const views = await Promise.race([viewsOf(rig.clients[1], job).catch(() => 0), sleep(5_000)]);
       if ((views ?? 0) > 1) seenAtMs = performance.now();
       await sleep(250);
@@ -198,7 +230,7 @@ const inflict = async (
   const holdMs = holdSeconds * 1_000;
   if (isHeld) await sleep(Math.max(0, holdMs - (performance.now() - fromMs)));
   else if (fault.heal !== null) await Promise.race([all, sleep(holdMs)]);
-  // A restart undoes itself; a killed client stays away.
+  // A server restart needs no repair step, whereas a killed client never recovers.
   const isOver = fault.heal === null && fault.kills === undefined;
   let healedAfterMs = isOver ? begunMs - fromMs : null;
   if (fault.heal !== null) {
@@ -217,7 +249,10 @@ const endOf = (client: string, end: Ended | null, fromMs: number): MasterEnd => 
   ...(end !== null && SUSPENDED.test(end.stderr) ? { wasSuspended: true } : {}),
 });
 
-/** Every master that ended by its own must have done so honestly, and in time. */
+/**
+ * Checks that every master that was not killed exited with an acceptable status, within its time
+ * limit.
+ */
 const violationsOf = (
   masters: readonly MasterEnd[],
   killed: readonly string[],
@@ -233,15 +268,15 @@ const violationsOf = (
         return [`master on ${client}: ${words === NOT_ENDED ? words : `${status}: ${words}`}`];
       const waitedSeconds = wasSuspended === true ? limits.suspendedSeconds : 0;
       const limitSeconds = waitedSeconds + limits.ownSeconds;
-      // One that finished may have had work for longer.
+      // The limit does not apply to a successful master, which may simply have had more work.
       return status !== 0 && seconds > limitSeconds
         ? [`master on ${client} stopped after ${seconds} s, the bound is ${limitSeconds} s`]
         : [];
     });
 
 /**
- * First sign that anybody noticed, up to the time by which somebody must have: what comes later has
- * other causes.
+ * Returns the time of the first sign that the fault was detected. Signs after `untilSeconds` are
+ * ignored, because they have other causes.
  */
 const detectionOf = (
   reported: readonly MasterEnd[],
@@ -289,7 +324,8 @@ export const runFault = async (
   for (const [index, end] of ends.entries()) if (end === null) await masters[index]?.kill();
   const killed = fault.kills ?? [];
   const healed = healedAfterMs === null ? null : rounded(healedAfterMs);
-  // Calls that hung return when the fault ends: who meets it then counts from there.
+  // Count the limit from the repair, because a master whose operations hung can react only once
+  // they return.
   const ownSeconds = (healed ?? 0) + boundSeconds;
   const suspendedSeconds = 2 * ttlSeconds + MEMBERSHIP_DEFAULTS.clusterTimeoutMs / 1_000;
   const violations = violationsOf(reported, killed, { ownSeconds, suspendedSeconds });
@@ -325,7 +361,7 @@ export const runFault = async (
   };
 };
 
-/** The record of a fault that could not be brought about, or whose job did not get under way. */
+/** Returns the record for a fault that could not be injected, or whose job failed to start. */
 export const notRun = (rig: Rig, plan: FaultPlan, why: string): FaultRecord => ({
   name: plan.name,
   what: `not done: ${why.slice(0, 300)}`,

@@ -1,16 +1,16 @@
 /**
- * What durable calls are held against: one process that appends the lines that a replier's journal has for
- * such calls, as many at a time, and syncs each group once.
+ * The baseline for the durable calls benchmark. A single process appends the same lines that a
+ * callee would write to its journal, with the same concurrency, and syncs once per batch.
  */
 import { closeSync, fdatasync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { promisify } from 'node:util';
 
 const fdatasyncAsync = promisify(fdatasync);
 const ROOM = Buffer.alloc(256 * 1024);
-/** Calls that are out at the same time: slots of a session unless told otherwise. */
+/** The number of concurrent calls, which is a caller's default number of slots. */
 const DURABLE_CALLS = 16;
 
-/** What is asked for while a sync is under way shares the next one. */
+/** Appends lines with group commit: all lines submitted during one sync share the next. */
 export class GroupAppender {
   private readonly descriptor: number;
   private readonly roomBytes: number;
@@ -18,7 +18,10 @@ export class GroupAppender {
   private waiting: { readonly line: Buffer; readonly resolve: () => void }[] = [];
   private isRunning = false;
 
-  /** @param roomBytes written and synced before, which are then written over; 0: the file grows with each group. */
+  /**
+   * @param roomBytes The space to write and sync in advance, which appends then overwrite. If 0,
+   *   the file grows with each batch.
+   */
   constructor(path: string, roomBytes: number) {
     this.roomBytes = roomBytes;
     this.descriptor = openSync(path, 'w', 0o600);
@@ -54,8 +57,8 @@ export class GroupAppender {
 }
 
 /**
- * Pieces of the journal in this directory, each as many bytes as one call has there. A line stands for all
- * calls of one turn.
+ * Reads the journal in the given directory, and splits it into one piece per call. Each journal
+ * line covers a batch of calls, so it is divided evenly among them.
  */
 export const journalLines = (journal: string): Buffer[] => {
   const lines = readdirSync(journal)
@@ -71,7 +74,7 @@ export const journalLines = (journal: string): Buffer[] => {
   });
 };
 
-/** As many at a time as durable calls are; `one` gives false when there is nothing more to do. */
+/** Calls `one` in DURABLE_CALLS concurrent loops. Each loop ends when `one` returns false. */
 export const inLanes = async (one: () => Promise<boolean>): Promise<void> => {
   const lane = async (): Promise<void> => {
     while (await one());

@@ -1,31 +1,42 @@
 /**
- * Kernels of their own: user-mode Linux, a process group each, with the host's root read-only.
+ * Starts guest kernels for the file system tests. Each is a user-mode Linux in its own process
+ * group, with read-only access to the host's root directory.
  *
- * Programs are asked for by files in a directory that host and guest both see (guest-init.sh), so that
- * a guest without network still does what the rig says. Output is seen when a program has ended.
+ * The host starts programs in a guest by writing files to a directory that both can see
+ * (guest-init.sh), so it can control a guest whose network is down. A program's output is available
+ * once it has exited.
  */
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { startDaemon, untilReady, type Daemon } from './processes.ts';
 import { sleep, waitFor, type Client, type Ended, type Running } from './rig.ts';
 
-/** Sources are not compiled: this file runs as dist/test/rig/guests.js. */
+/**
+ * The repository root, relative to the compiled file dist/test/rig/guests.js. Scripts are not
+ * copied to dist, so they are read from the source tree.
+ */
 const repository = resolve(import.meta.dirname, '../../..');
 const sources = join(repository, 'test', 'rig');
 const MEMORY = '512M';
-/** A program that runs for this long may hang, and the guests' state is lost when the rig ends. */
+/**
+ * A program that runs this long may be hung. Print the guests' state at that point, because it is
+ * lost when the test ends.
+ */
 const REPORT_AFTER_MS = 600_000;
 const ANSWER_MS = 30_000;
-/** Under load, a guest can lose its timer for good. One SIGALRM to its first process restarts that. */
+/**
+ * Under load, a guest's timer can stop permanently. Sending SIGALRM to the guest's first process
+ * restarts it.
+ */
 const TIMER_NUDGE_MS = 2_000;
 const STATE = 'ps -eLo pid,tid,stat,time,wchan:24,args | cut -c-140; ss -tn; ip -s link show vec0';
 
 export interface GuestOptions {
   readonly directory: string;
   readonly name: string;
-  /** Last number of its address. */
+  /** The last octet of the guest's IP address. */
   readonly host: number;
-  /** Read by guest-init.sh in the guest. */
+  /** Shell commands that guest-init.sh runs in the guest. */
   readonly setup: string;
   readonly disk?: string;
 }
@@ -40,7 +51,7 @@ export interface Guest {
 
 const quoted = (word: string): string => `'${word.replaceAll("'", String.raw`'\''`)}'`;
 
-/** The guests that have not been reported yet. */
+/** The guests whose state `reportGuests` has not printed yet. */
 const guests: Guest[] = [];
 
 /** Prints the kernel's messages, the threads and the connections of every guest. */
@@ -76,7 +87,7 @@ const callsOf = (directory: string, guest: Daemon): Guest['start'] => {
       const endedAtMs = performance.now();
       const status = Number(readFileSync(call.rc, 'utf8'));
       const [stdout, stderr] = [readFileSync(call.out, 'utf8'), readFileSync(call.err, 'utf8')];
-      // The shell's word for SIGKILL.
+      // The shell reports death by a signal, such as SIGKILL, as a status above 128.
       return { status: status > 128 ? null : status, stdout, stderr, endedAtMs };
     };
     const report = setTimeout(() => {

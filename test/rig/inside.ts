@@ -1,18 +1,22 @@
 /**
- * One rig from its start to its end; the first process of the rig's namespaces. When it ends, for
- * whatever reason, the kernel ends what it has started, and its mounts and networks are gone.
+ * Starts a rig (a test file system with two clients; see rig.ts) and runs a scenario on it. This is
+ * the init process of the rig's namespaces, so when it exits for any reason, the kernel kills the
+ * rig's processes and removes its mounts and networks.
  *
- *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [short|full|latency|calls|locks|commands|replaced|operations|busy-group|mpi|patterns|faults|shell] [FAULT…]
+ *   node dist/test/rig/inside.js NAME DIRECTORY RECORD [SCENARIO] [FAULT…]
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD named-locks counter|comparison
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD kmeans PROJECT
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD large-group MEMBERS
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD failover SCENARIO
  *   node dist/test/rig/inside.js NAME DIRECTORY RECORD pause WORKLOAD SECONDS
  *
- * Everything of the rig stands below PLACE, as whoever is inside sees it: no record names a directory
- * of this one machine.
+ * In the first form, SCENARIO is short, full, latency, calls, locks, commands, replaced,
+ * operations, busy-group, mpi, patterns, faults or shell.
  *
- * Exit status: 0 all held, 1 something did not or it could not be started.
+ * Inside the namespaces, all of the rig's files are under PLACE, so its records contain no
+ * machine-specific paths.
+ *
+ * Exits with status 0 if all checks passed, or 1 if a check failed or the rig could not start.
  */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { spawnSync } from 'node:child_process';
@@ -98,7 +102,8 @@ const faultsOn = async (
     try {
       records.push(await step(plan.name, () => runFault(rig, directory, plan)));
     } catch (error) {
-      // The fault itself, or the job before it: the others are still looked at.
+      // Injecting the fault or starting its job failed. Record that, and continue with the other
+      // faults.
       const text = (error as Error).message;
       say(`${plan.name}: ${text}`);
       records.push(notRun(rig, plan, text));
@@ -108,7 +113,10 @@ const faultsOn = async (
   return records;
 };
 
-/** No program of ours may have waited for a name that a client remembered as absent. */
+/**
+ * Throws if a flockstep process was delayed, for example by a client's cached "file not found"
+ * result (see slow-calls.ts).
+ */
 const checkSlowCalls = (rig: Rig): void => {
   const slow = slowCalls(rig.clients);
   if (slow.length > 0) throw new Error(`too slow: ${slow.slice(0, 5).join('; ')}`);
@@ -139,7 +147,7 @@ const examine = async (
   if (expected.kind === 'refused') {
     const refusal = await step('refused', () => seeRefusal(rig, expected));
     const doctor = await step('doctor', () => seeDoctor(rig));
-    // Whoever is refused must hear why, from the refusal itself or from the doctor.
+    // The user must be given the cause, either by the error message or by `doctor`.
     const reported =
       refusal.namesCause || doctor.findings.some((code) => expected.cause.test(code));
     if (!reported) throw new Error(`neither names ${expected.cause}: ${refusal.message}`);
@@ -215,7 +223,10 @@ const examine = async (
 const violationsIn = ({ faults = [], failovers = {}, pause }: Found): string[] =>
   [...faults, ...Object.values(failovers), pause].flatMap((result) => result?.violations ?? []);
 
-/** A shell among the rig's mounts and networks; the rig ends with it. */
+/**
+ * Opens an interactive shell with access to the rig's mounts and networks. The rig ends when the
+ * shell exits.
+ */
 const openShell = (rig: Rig): number => {
   const [a, b] = rig.clients;
   console.error(`  A=${a.directory}  B=${b.directory}; the rig ends when this shell does`);
@@ -230,7 +241,7 @@ const main = async (): Promise<number> => {
   const write = (value: Record<string, unknown>): void =>
     writeFileSync(record, JSON.stringify({ rig: name, title: spec.title, ...value }));
   let rig: Rig;
-  // /run/netns would be shared with the host.
+  // Mount a private /run, because /run/netns would otherwise be shared with the host.
   run('mount', '-t', 'tmpfs', 'tmpfs', '/run');
   mkdirSync(PLACE);
   run('mount', '--bind', directory, PLACE);
@@ -256,7 +267,7 @@ const main = async (): Promise<number> => {
     for (const violation of violations) say(`VIOLATION ${violation}`);
     return violations.length === 0 ? 0 : 1;
   } catch (error) {
-    // A wait that is too long may be why.
+    // Print any slow file operations, which may explain the failure.
     const slow = slowCalls(rig.clients).slice(0, 5).join('; ');
     if (slow !== '') say(`too slow: ${slow}`);
     write({ upSeconds, failed: (error as Error).message });
@@ -265,7 +276,7 @@ const main = async (): Promise<number> => {
   }
 };
 
-// The rig's parent is gone: so are we, and with us everything here.
+// Exit if the parent process is gone. This also destroys everything in the rig.
 process.on('disconnect', () => process.exit(1));
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(130));
 process.exit(await main());

@@ -1,4 +1,7 @@
-/** The commands of flockstep that rigs run on their clients, and what is looked at afterwards. */
+/**
+ * Runs flockstep commands on the clients of a rig (a test file system; see rig.ts), and reads their
+ * results.
+ */
 import { mkdirSync, readFileSync, writeFileSync, existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { isDoctor, type Doctor } from '../../src/base/records/generated/doctor.ts';
@@ -14,18 +17,21 @@ import {
 import type { CallRates, WordTimes } from './scenarios.ts';
 import { output, type Client, type Ended, type Rig, type Running } from './rig.ts';
 
-/** The repository: this file runs as dist/test/rig/jobs.js. */
+/** The repository root, relative to the compiled file dist/test/rig/jobs.js. */
 export const repository = resolve(import.meta.dirname, '../../..');
 const cli = join(repository, 'dist', 'src', 'cli', 'main.js');
 const flockstep = (words: readonly string[]): string[] => [process.execPath, cli, ...words];
 const watcher = join(repository, 'dist', 'test', 'rig', 'slow-calls.js');
-/** The same, and the processes that it starts, under the eyes of slow-calls.ts. */
+/** Like `flockstep`, but slow-calls.ts monitors the process and its children. */
 const watched = (client: Client, words: readonly string[]): string[] => [
   process.execPath,
   ...['--import', `file://${watcher}?${client.local}`, cli, ...words],
 ];
 
-/** File calls and looks that took as long as a client may remember a name as absent. */
+/**
+ * Returns the slow file operations and lookups that slow-calls.ts has logged. They suggest that a
+ * client had cached a name as missing.
+ */
 export const slowCalls = (clients: readonly Client[]): string[] =>
   clients.flatMap(({ name, local }) => {
     const path = join(local, 'slow-calls');
@@ -33,7 +39,9 @@ export const slowCalls = (clients: readonly Client[]): string[] =>
     return lines.map((line) => `client ${name}: ${line}`);
   });
 
-/** Two masters, one on each client, that measure something together; what rank 0 printed. */
+/**
+ * Runs a benchmark program with one master on each client, and returns the JSON printed by rank 0.
+ */
 const measured = async (rig: Rig, name: 'words' | 'durable-calls'): Promise<unknown> => {
   const script = join(repository, 'dist', 'test', 'rig', `${name}.js`);
   const sides = await Promise.all(
@@ -47,15 +55,18 @@ const measured = async (rig: Rig, name: 'words' | 'durable-calls'): Promise<unkn
   return JSON.parse(ends[0]?.stdout ?? '');
 };
 
-/** What words between two masters take, in ms, as they were measured in turns. */
+/**
+ * Measures the latency of messages between two masters, in milliseconds, alternating between the
+ * methods.
+ */
 export const measureWords = async (rig: Rig): Promise<WordTimes & { readonly carrier: string }> =>
   (await measured(rig, 'words')) as WordTimes & { carrier: string };
 
-/** Durable calls and raw appends for each second, in turns. */
+/** Measures durable calls and plain appends per second, in alternating time blocks. */
 export const measureCalls = async (rig: Rig): Promise<CallRates> =>
   (await measured(rig, 'durable-calls')) as CallRates;
 
-/** Positions of the demo's puzzle that can be reached. */
+/** The number of reachable positions in the demo's puzzle. */
 export const DEMO_ITEMS = 360;
 
 const parsed = <T>(ended: Ended, isOne: (value: unknown) => value is T): T | null => {
@@ -69,7 +80,10 @@ const parsed = <T>(ended: Ended, isOne: (value: unknown) => value is T): T | nul
 export const qualificationIn = (ended: Ended): Qualification | null =>
   parsed(ended, isQualification);
 export const reportIn = (ended: Ended): Report | null => parsed(ended, isReport);
-/** Why a program of ours failed: the error of its record, else its last words. */
+/**
+ * Returns why a flockstep command failed: the error in its JSON output, or else the end of its
+ * standard error.
+ */
 export const lastWords = (ended: Ended): string => {
   const error = (reportIn(ended) ?? qualificationIn(ended))?.error ?? null;
   const text = error === null ? ended.stderr.trim().slice(-400) : `${error.code}: ${error.message}`;
@@ -104,7 +118,7 @@ export const qualify = async (
   return Promise.all(running.map(({ ended }) => ended));
 };
 
-/** What one client alone can tell of its mount. */
+/** Runs `flockstep doctor` on a single client's mount. */
 export const doctor = async (client: Client): Promise<Doctor> => {
   const words = flockstep(['doctor', client.directory, '--json']);
   const ended = await (await client.start(words)).ended;
@@ -115,7 +129,7 @@ export const doctor = async (client: Client): Promise<Doctor> => {
 
 export interface Job {
   readonly name: string;
-  /** Items published when it is done. */
+  /** The number of results expected when the job is done. */
   readonly items: number;
   readonly input: string;
   readonly options: readonly string[];
@@ -130,7 +144,7 @@ export const demoJob: Job = {
   command: () => [join(repository, 'docs', 'demo', 'explore.sh'), '{}', '{out}'],
 };
 
-/** A binary tree of small numbers: each item leaves its two children, 31 in all. */
+/** A feedback job that forms a binary tree of 31 numbers. Each item writes its two children. */
 export const treeJob = (directory: string): Job => {
   const input = join(directory, 'input-tree');
   mkdirSync(input);
@@ -145,7 +159,7 @@ export const treeJob = (directory: string): Job => {
   };
 };
 
-/** Small items that depend on nothing: each prints its input. */
+/** A job of small independent items, each of which prints its input. */
 export const bagJob = (directory: string): Job => {
   const [input, items] = [join(directory, 'input-bag'), 300];
   mkdirSync(input);
@@ -155,7 +169,9 @@ export const bagJob = (directory: string): Job => {
 
 const witnessOf = (client: Client, name: string): string => join(client.local, `witness-${name}`);
 
-/** Items of a third of a second each, whose executions leave a trace outside the shared file system. */
+/**
+ * A job whose commands take 0.3 s each, and log their start and end outside the shared file system.
+ */
 export const slowJob = (
   directory: string,
   name: string,
@@ -182,7 +198,7 @@ export interface Witnessed {
   readonly what: string;
 }
 
-/** What ran, by the word of the commands themselves. */
+/** Returns the starts and ends that the commands themselves have logged. */
 export const witnessed = (clients: readonly Client[], name: string): Witnessed[] =>
   clients.flatMap((client) => {
     const path = witnessOf(client, name);
@@ -234,15 +250,22 @@ export interface Published {
   readonly text: string;
 }
 
-/** A client that reads a file whose content the server has lost may wait for ever. */
+/**
+ * Reading results needs a timeout, because a client can hang forever on a file whose content the
+ * server has lost.
+ */
 const LISTED_SECONDS_MAX = 240;
-/** A CephFS client that has just been mounted waits for a tick of 5 s for each file that another wrote last. */
+/**
+ * Read many files concurrently. A newly mounted CephFS client waits for a 5-second server tick on
+ * each file last written by another client.
+ */
 const READ_AT_ONCE = 32;
 
 /** Published results as a client sees them; throws when an item has two. */
 export const publishedOf = async (client: Client, job: Job): Promise<Map<string, Published>> => {
   const results = join(places(client, job).out, 'results');
-  // A freshly listed directory; `|| true`: there may be none yet. Through a pipe, which keeps lines whole.
+  // `find` lists the directory afresh, and `|| true` allows for it not existing yet. Piping through
+  // `cat` keeps the parallel readers' lines intact.
   const read = `xargs -0 -r -n 1 -P ${READ_AT_ONCE} grep -H '' | cat`;
   const script = `cd "$1" 2>/dev/null && find . -name '*.json' -print0 | ${read} || true`;
   const bounded = ['timeout', '-k', '1', `${LISTED_SECONDS_MAX}`];
@@ -275,7 +298,9 @@ export const verify = async (client: Client, job: Job): Promise<Verification> =>
   return record;
 };
 
-/** The product's own record of the last proof below `directory`, as it stands on the file system. */
+/**
+ * Returns the raw contents of the latest lock proof record that flockstep stored below `directory`.
+ */
 export const lastEvidence = async (client: Client, directory: string): Promise<string> => {
   const script = `find "$1" -path '*/evidence/*.json' | sort -V | tail -1 | xargs cat`;
   return output(client, ['sh', '-c', script, 'sh', directory]);

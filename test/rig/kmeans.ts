@@ -42,7 +42,10 @@ const launch = async (clients: Client[], name: string, command: string[]): Promi
   return Promise.all(members.map(({ ended }) => ended));
 };
 
-/** A single victim is on client a, so that the survivors are on different clients. */
+/**
+ * Runs one trial. If only one member is killed, it is on client a, so that the two survivors are on
+ * different clients.
+ */
 const runTrial = async (rig: Rig, project: string, [language, ranks]: Trial): Promise<string> => {
   const [a, b] = rig.clients;
   const name = `${language}-${ranks.join('') || 'undisturbed'}`;

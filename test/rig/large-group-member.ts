@@ -12,13 +12,13 @@ import { FlockstepError, join } from 'flockstep/group';
 export interface MemberReport {
   /** What must be the same on all survivors. */
   readonly results: {
-    /** In binary, with one bit for each member that has contributed. */
+    /** The sums in binary notation, with one bit for each member that contributed. */
     readonly sums: readonly string[];
     readonly failure: { readonly code: string; readonly reason: unknown };
     readonly goneRanks: readonly number[];
     readonly size: number;
   };
-  /** When each step ended, on the clock of the machine. */
+  /** The wall-clock time at which each step ended. */
   readonly atMs: Readonly<Record<'met' | 'summed' | 'failed' | 'recovered', number>>;
 }
 
@@ -32,7 +32,7 @@ const cluster = await join({
   rank,
   size: Number(sizeText),
   run: 'large',
-  // All members may start on two processors.
+  // Use long timeouts, because all members may be starting on just two CPUs.
   joinTimeoutMs: 600_000,
   clusterTimeoutMs: 240_000,
 });

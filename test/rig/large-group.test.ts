@@ -1,4 +1,7 @@
-/** A large group fits an ordinary user's limit of processes, and survives a death on real clients. */
+/**
+ * Tests on real clients that a large group fits within an ordinary user's process limit, and
+ * survives the death of a member.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { amount } from '../support/long.ts';

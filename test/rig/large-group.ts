@@ -1,8 +1,8 @@
 /**
- * A group of an ordinary user with a limit of processes, half of it on each client. One member is
- * killed with all its processes, and the others recover.
+ * Runs a group as an unprivileged user with a process limit, with half of its members on each of
+ * two clients. One member is killed with all of its processes, and the others recover.
  *
- * The clients share a kernel, so the limit covers the members of both.
+ * The clients share a kernel, so the limit applies to all members together.
  */
 import assert from 'node:assert/strict';
 import { chmodSync, chownSync, mkdirSync, readdirSync, readFileSync, statSync } from 'node:fs';
@@ -13,20 +13,23 @@ import type { MemberReport } from './large-group-member.ts';
 import { run } from './processes.ts';
 import { waitFor, type Rig, type Running } from './rig.ts';
 
-/** No other test runs as this user, so only the members count towards its limit. */
+/**
+ * A user ID reserved for process limit tests, so that unrelated processes do not count towards the
+ * limit.
+ */
 const USER = 61_236;
 const AS_LIMITED_USER = [
   ...['bash', '-c', 'ulimit -u 4096 && exec "$@"', 'bash'],
   ...['setpriv', `--reuid=${USER}`, `--regid=${USER}`, '--clear-groups'],
 ];
 const MEMBER = relative(repository, join(import.meta.dirname, 'large-group-member.js'));
-/** Nearly all ranks shift when this one is gone. */
+/** The rank to kill. Removing it renumbers nearly all the others. */
 const VICTIM = 1;
 const TIMEOUT_MS = 900_000;
 const SAMPLE_MS = 500;
 
 export interface LargeGroupRecord {
-  /** Each step lasts until the last survivor has ended it. */
+  /** The duration of each step, measured until the last survivor completes it. */
   readonly seconds: Readonly<Record<'start' | 'sum' | 'notice' | 'recovery', number>>;
   readonly peakThreads: number;
 }
@@ -46,7 +49,7 @@ const makeUserDirectory = (path: string): void => {
 
 const startMembers = (rig: Rig, place: string, gate: string, size: number): Promise<Running[]> => {
   const [a, b] = rig.clients;
-  // The user may be unable to enter the directories above the repository.
+  // Bind-mount the repository, because the user may lack access to its parent directories.
   const checkout = join(place, 'checkout');
   chmodSync(place, 0o755);
   mkdirSync(checkout);
@@ -110,7 +113,8 @@ const sumKillAndRecover = async (
   const haveSummed = (): boolean => readdirSync(gate).length === size && victimPid() > 0;
   await waitForMembers(members, haveSummed, 'the first sum');
 
-  // All are stopped first, so that none can report the death of another.
+  // Suspend all of the victim's processes before killing them, so that none can report another's
+  // death.
   const processes = treeOf(victimPid());
   for (const signal of ['SIGSTOP', 'SIGKILL'])
     for (const pid of processes.toReversed()) process.kill(pid, signal);

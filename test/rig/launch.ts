@@ -1,4 +1,7 @@
-/** Starts a rig in namespaces of its own and waits for its record. */
+/**
+ * Starts a rig (a test file system with two clients; see rig.ts) in its own namespaces, runs the
+ * scenario named by `Depth`, and returns the results.
+ */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -29,9 +32,9 @@ export type Depth =
   | 'shell';
 
 export interface Launched {
-  /** 0 all held, 1 something did not or it could not be started, 130 interrupted. */
+  /** 0 if all checks passed, 1 if a check failed or the rig could not start, 130 if interrupted. */
   readonly status: number;
-  /** Null when it was killed before it wrote one. */
+  /** Null if the rig was killed before writing its record. */
   readonly record: Found | null;
 }
 
@@ -47,9 +50,9 @@ export const launchRig = async (
   const place = mkdtempSync(join(directory, 'rig-'));
   const argv = [...UNSHARE, process.execPath, inside, name, place, record, depth, ...only];
   const [program = '', ...rest] = argv;
-  // The channel tells the rig when we are gone.
+  // The IPC channel lets the rig detect when this process exits.
   const child = spawn(program, rest, { stdio: ['inherit', 'inherit', 'inherit', 'ipc'] });
-  // A terminal's INT reaches the rig by itself; without the channel it ends in any case.
+  // Closing the channel makes the rig exit. A SIGINT from the terminal also reaches it directly.
   const forward = (): void => {
     if (child.connected) child.disconnect();
   };

@@ -1,15 +1,24 @@
-/** Each value of `--lock` on one rig: a job between the two clients, or its refusal. */
+/**
+ * Runs a job across two real clients with each value of `--lock`, and checks that it finishes or is
+ * refused as expected.
+ */
 import assert from 'node:assert/strict';
 import type { LockKind, LockOption } from '../../src/base/records/lock-kinds.ts';
 import { doctor, lastWords, reportIn, startMasters, treeJob, verify, type Job } from './jobs.ts';
 import type { Expectation, Rig } from './rig.ts';
 
-/** For each option, the kind with which the job finished, or its exit status; and the doctor's advice. */
+/**
+ * For each value of `--lock`, the lock type with which the job finished, or else its exit status.
+ * `doctor` is the type that `flockstep doctor` recommends.
+ */
 export type LockKindsRecord = Readonly<Record<LockOption | 'doctor', string>>;
 
 const REFUSED = 65;
 
-/** Null: the job must be refused. */
+/**
+ * The lock type expected for each kind of mount and value of `--lock`. Null means that the job must
+ * be refused.
+ */
 const EXPECTED: Readonly<Record<Expectation['kind'], Record<LockOption, LockKind | null>>> = {
   qualifies: { auto: 'flock', flock: 'flock', fcntl: 'fcntl', names: 'names' },
   'needs-fcntl': { auto: 'fcntl', flock: null, fcntl: 'fcntl', names: 'names' },
@@ -21,7 +30,8 @@ const tryOption = async (
   tree: Job,
   { option, expected }: { option: LockOption; expected: Expectation },
 ): Promise<string> => {
-  // Guest kernels on a busy machine need minutes for what takes others a second.
+  // On a busy machine, clients that run as guest kernels can take minutes for work that normally
+  // takes a second.
   const patient = ['--cluster-timeout', '240', '--member-ttl', '240', '--join-timeout', '240'];
   const times = rig.isSlow ? patient : ['--renew-interval', '1'];
   const options = [...tree.options, '--lock', option, ...times];
@@ -48,7 +58,10 @@ const tryOption = async (
   return kind;
 };
 
-/** The doctor must name the kind to which `auto` leads, or else `names`. */
+/**
+ * Asserts that `doctor` recommends the lock type that `auto` selects, or `names` if `auto` is
+ * refused.
+ */
 const askDoctor = async (rig: Rig, expected: Expectation): Promise<string> => {
   const { lock, findings } = await doctor(rig.clients[0]);
   const kind = EXPECTED[expected.kind].auto ?? 'names';

@@ -1,23 +1,25 @@
 /**
- * Real shared file systems on this machine: `npm run test:rig [NAME…]`.
+ * Tests flockstep on rigs: real shared file systems, each with two clients, started on this
+ * machine. Usage: `npm run test:rig [NAME…]`.
  *
- *   --list            names, and what each needs here
- *   --short           lock, one renewal and a small job only
- *   --faults          faults in flight as well
- *   --faults-only     nothing but faults in flight
- *   --fault FAULT     nothing but this one (partition, server-restart, …, or the name of a row); repeatable
- *   --failovers       nothing but outages under long commands, on FAILOVER_RIGS unless others are named
- *   --latency         nothing but proofs and what words between the clients take
- *   --calls           nothing but durable calls beside raw appends
- *   --items           nothing but small items: 31 in a tree, 300 in a bag
- *   --locks           nothing but a job with each value of --lock, on the rigs of LOCK_RIGS unless others are named
- *   --commands        nothing but the commands that read or steer a job, from the second client
- *   --save DIR        keep the records there (docs/evidence)
- *   --shell NAME      a shell between the two mounts of a rig, A and B
- *   --mount A --mount B   two mounts of your own instead of a rig
+ *   --list            list the rigs and their missing requirements
+ *   --short           only a lock proof, one renewal and a small job
+ *   --faults          also inject faults into running jobs
+ *   --faults-only     only inject faults
+ *   --fault FAULT     only this fault (partition, server-restart, …, or a plan's name); repeatable
+ *   --failovers       only outages during long commands; defaults to FAILOVER_RIGS
+ *   --latency         only time lock proofs and messages between the clients
+ *   --calls           only compare durable calls with plain file appends
+ *   --items           only small items: a tree of 31, and 300 independent ones
+ *   --locks           only a job with each value of --lock; defaults to LOCK_RIGS
+ *   --commands        only the commands that read or control a job, from the second client
+ *   --save DIR        save the records in DIR (docs/evidence)
+ *   --shell NAME      open a shell with the rig's two mounts in $A and $B
+ *   --mount A --mount B   use two existing mounts instead of a rig
  *
- * Exit status: 0 all held, 1 something did not, 2 usage. A rig that lacks a program, a device or root
- * is skipped by name with its reason, and is not counted as passed.
+ * Exits with status 0 if all checks passed, 1 if any failed, or 2 on a usage error. A rig that
+ * lacks a program, a device or root privileges is reported as skipped, with the reason, and does
+ * not count as passed.
  */
 import { parseArgs } from 'node:util';
 import { reasonToSkip, rigNamed, RIGS } from './catalogue.ts';
@@ -51,7 +53,10 @@ interface Start {
   readonly only: readonly string[];
 }
 
-/** A disk that was full is not what it was before (trash, chunks given out): a rig of its own. */
+/**
+ * Splits the scenarios into separate launches of the rig. `disk-full` gets its own, because filling
+ * the disk has lasting effects (trash, allocated chunks).
+ */
 const startsOf = ({ depths, only }: Options): Start[] =>
   depths.flatMap((depth): Start[] => {
     if (depth === 'failover')

@@ -1,4 +1,7 @@
-/** A random mpi4py program, and one that writes a file, with a master of two ranks on each client. */
+/**
+ * Runs a random mpi4py program and a program that writes a shared file. Each of two clients has one
+ * master with two ranks.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +51,7 @@ const writeOneFile = async (rig: Rig, place: string): Promise<void> => {
   assert.match(ends.map(({ stdout }) => stdout).join(''), /^self: \d+ bytes$/m);
 };
 
-/** `directory` is one that all clients see. */
+/** Runs both programs. `directory` must be visible to all clients. */
 export const runMpi = async (rig: Rig, { expected }: RigSpec, directory: string): Promise<void> => {
   const place = join(directory, 'mpi');
   mkdirSync(place);

@@ -1,4 +1,7 @@
-/** Named locks on real NFS clients. Each test waits out two grace periods of the server. */
+/**
+ * Tests named locks on real NFS clients. Each test has to wait through the grace periods of two
+ * server restarts.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { skipUnlessLong } from '../support/long.ts';

@@ -1,6 +1,7 @@
 /**
- * The network of a rig: a bridge in the rig's own network namespace, where servers listen, and one
- * namespace for each client. Nothing of it is reachable from outside.
+ * Sets up the network of a rig (a test file system; see rig.ts). Servers listen on a bridge in the
+ * rig's private network namespace, and each client has its own namespace. Nothing is reachable from
+ * outside.
  */
 import { createSocket } from 'node:dgram';
 import { run } from './processes.ts';
@@ -16,7 +17,10 @@ const bridge = (): void => {
   run('ip', 'link', 'set', BRIDGE, 'up');
 };
 
-/** Clients that are processes of this kernel: namespaces `a` and `b` with 10.231.0.11 and .12. */
+/**
+ * Creates the network for clients that run on the host kernel: namespaces `a` and `b`, with the
+ * addresses 10.231.0.11 and 10.231.0.12.
+ */
 export const networkOfProcesses = (): void => {
   bridge();
   for (const [index, name] of CLIENT_NAMES.entries()) {
@@ -30,7 +34,10 @@ export const networkOfProcesses = (): void => {
   }
 };
 
-/** A guest loses frames that are to be cut or summed by its card; every one costs its sender 200 ms. */
+/**
+ * Disables segmentation and checksum offloading. Guest kernels drop frames that rely on it, and
+ * each lost frame delays the sender by 200 ms.
+ */
 const cutHere = (device: string): void => {
   const offloads = ['tso', 'gso', 'gro', 'sg', 'tx'].flatMap((name) => [name, 'off']);
   run('ethtool', '-K', device, ...offloads);
@@ -41,9 +48,9 @@ const DISCARD_PORT = 9;
 const REMINDER_MS = 4;
 
 /**
- * A guest now and then misses the interrupt of a frame (one in some 300 exchanges of two frames), which
- * then lies there until another frame comes: until its sender repeats it, 200 ms later. So another
- * frame comes soon, to everybody.
+ * Broadcasts an empty packet every few milliseconds. A guest occasionally misses a frame's
+ * interrupt (about once in 300 round trips), and then processes that frame only when another
+ * arrives. Without the broadcast, it would wait 200 ms for the retransmission.
  */
 const remindGuests = (): void => {
   const socket = createSocket('udp4');
@@ -53,7 +60,7 @@ const remindGuests = (): void => {
   setInterval(() => socket.send('', DISCARD_PORT, BROADCAST), REMINDER_MS).unref();
 };
 
-/** Ports for guests: taps `t<name>` on the bridge. */
+/** Creates the network for guest kernels, with a tap device `t<name>` on the bridge for each. */
 export const networkOfGuests = (names: readonly string[]): void => {
   bridge();
   cutHere(BRIDGE);
@@ -65,6 +72,9 @@ export const networkOfGuests = (names: readonly string[]): void => {
   remindGuests();
 };
 
-/** Takes a port off the bridge and puts it back. (A guest's driver would not survive a link that is down.) */
+/**
+ * `cut` detaches a port from the bridge, and `heal` reattaches it. The link stays up, because a
+ * guest's driver does not recover from a link going down.
+ */
 export const cut = (port: string): void => void run('ip', 'link', 'set', port, 'nomaster');
 export const heal = (port: string): void => void run('ip', 'link', 'set', port, 'master', BRIDGE);

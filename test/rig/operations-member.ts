@@ -10,14 +10,19 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { joinGroup } from '../../bench/group-port.ts';
 
 const ROUNDS = 200;
-/** By then the members have chosen their carrier, and the code is compiled. */
+/**
+ * Enough rounds for the members to choose their write mode, and for the code to be JIT-compiled.
+ */
 const WARM_UP_ROUNDS = 300;
-/** A quiet phase is counted after it has lasted for SETTLE_MS. */
+/** In a quiet phase (idle or waiting), counting starts after this delay. */
 const SETTLE_MS = 5_000;
 const QUIET_MS = 15_000;
 
 export interface PhaseCount {
-  /** The number of requests of each kind (OPEN, READ …), for each operation or each second. */
+  /**
+   * The number of requests of each kind (OPEN, READ …) per operation, or per second in a quiet
+   * phase.
+   */
   readonly requests: Readonly<Record<string, number>>;
   /** The bytes of those requests and their replies. */
   readonly bytes: number;
@@ -32,7 +37,10 @@ const requestsSoFar = (): Map<string, number> => {
   return new Map([...lines].map(([, kind = '', count]) => [kind, Number(count)]));
 };
 
-/** A row has the requests, transmissions, timeouts, bytes sent and bytes received of one kind. */
+/**
+ * Returns the total NFS traffic. Each mountstats row lists the requests, transmissions, timeouts,
+ * bytes sent and bytes received for one kind of request.
+ */
 const bytesSoFar = (): number => {
   const text = readFileSync('/proc/self/mountstats', 'utf8');
   const rows = [...text.matchAll(/^\s+[A-Z_]+: \d+ \d+ \d+ (\d+) (\d+) /gm)];
@@ -81,7 +89,7 @@ const call = await countRounds(async (round) => {
   else assert.equal(await group.call(round), round + 1);
 });
 const idle = await countQuiet();
-// Rank 1 waits in a barrier, which rank 0 enters only after its count.
+// Rank 1 waits in a barrier, which rank 0 enters only after it has finished counting.
 const entered = rank === 1 ? group.barrier() : null;
 const waiting = await countQuiet();
 await (entered ?? group.barrier());

@@ -1,6 +1,7 @@
 /**
- * Two mounts that the user names instead of a rig: two mount points of one shared file system on this
- * host (two mounts are two clients to its server), each with a directory of ours that goes afterwards.
+ * Runs the file system tests on two mounts supplied by the user. They must be mounts of the same
+ * shared file system on this host, which its server treats as two clients. The tests use a
+ * temporary directory there, and remove it afterwards.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
@@ -11,10 +12,12 @@ import { foreignClient } from './processes.ts';
 import { waitFor, type Rig } from './rig.ts';
 import { doJob, killMaster, proveLock } from './scenarios.ts';
 
-/** A name that was looked up before may be remembered as missing for so long (NFS). */
+/** How long an NFS client may keep caching a name as missing. */
 const VISIBLE_MS = 90_000;
 
-/** Proves the lock, does a job, kills a master of another one; throws when something does not hold. */
+/**
+ * Proves the lock, runs a job, and then kills a master in a second job. Throws if any check fails.
+ */
 export const examineMounts = async (
   mounts: readonly string[],
   say: (text: string) => void,

@@ -1,4 +1,7 @@
-/** docs/how-to/patterns.md: its programs give the results of sequential ones, on real clients. */
+/**
+ * Tests on real clients that the programs in docs/how-to/patterns.md give the same results as their
+ * sequential equivalents.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inLongForm } from '../support/long.ts';

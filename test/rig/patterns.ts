@@ -17,7 +17,7 @@ const runProgram = async (rig: Rig, name: string, words: string[], output: strin
     [a, b, a].map((client, rank) =>
       client.start([
         ...['sh', '-c', 'mkdir -p "$0" && cd "$0" && exec "$@"', join(client.directory, name)],
-        // As mpirun does on each host.
+        // Set the variables that mpirun would set on each host.
         ...['env', `OMPI_COMM_WORLD_RANK=${rank}`, `OMPI_COMM_WORLD_SIZE=${MEMBERS}`],
         ...['PMIX_NAMESPACE=7', ...LONG_TIMEOUTS, ...words],
       ]),

@@ -1,6 +1,6 @@
 /**
- * Programs and daemons of a rig, on the host's kernel. None outlives the rig: its process is the first
- * of a process namespace, and the kernel ends all others with it.
+ * Starts the programs and daemons of a rig (a test file system; see rig.ts) on the host kernel.
+ * None outlives the rig, because the rig's main process is the init process of a PID namespace.
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, readFileSync } from 'node:fs';
@@ -9,7 +9,10 @@ import { waitFor, type Client, type Ended, type Running } from './rig.ts';
 
 const TAIL_CHARACTERS = 2_000;
 
-/** Runs a program to its end; throws with its words when it fails. */
+/**
+ * Runs a program and returns its standard output. If it fails, throws an error with its standard
+ * error.
+ */
 export const run = (...argv: readonly string[]): string => {
   const [program = '', ...rest] = argv;
   const result = spawnSync(program, rest, { encoding: 'utf8', timeout: 60_000 });
@@ -21,24 +24,24 @@ export const run = (...argv: readonly string[]): string => {
 export interface Daemon {
   readonly name: string;
   readonly pid: number;
-  /** To its whole process group. */
+  /** Signals the daemon's whole process group. */
   readonly signal: (signal: NodeJS.Signals) => void;
   readonly isRunning: () => boolean;
   readonly stop: (signal?: NodeJS.Signals) => Promise<void>;
-  /** The end of what it wrote. */
+  /** Returns the tail of the daemon's log. */
   readonly words: () => string;
 }
 
 export interface DaemonOptions {
   readonly log: string;
-  /** Network namespace made by network.ts; default: that of the rig. */
+  /** A network namespace created by network.ts. Defaults to the rig's own. */
   readonly network?: string;
 }
 
 const inNetwork = (network: string | undefined, argv: readonly string[]): string[] =>
   network === undefined ? [...argv] : ['nsenter', `--net=/run/netns/${network}`, ...argv];
 
-/** Starts a program that stays, as the leader of a process group. */
+/** Starts a long-running program in its own process group. */
 export const startDaemon = (
   name: string,
   argv: readonly string[],
@@ -69,7 +72,7 @@ export const startDaemon = (
   return { name, pid, signal, isRunning, stop, words };
 };
 
-/** Waits for what a daemon is to bring about; its own words are the reason when it ends before. */
+/** Waits for `condition`. If the daemon exits first, throws an error with the tail of its log. */
 export const untilReady = (
   daemon: Daemon,
   condition: () => boolean | Promise<boolean>,
@@ -106,7 +109,7 @@ const follow = (child: ChildProcess): Promise<Ended> => {
 
 const startIn = (before: readonly string[]): Client['start'] => {
   const living = new Set<ChildProcess>();
-  // Also for a rig without namespaces: what it started does not outlive it.
+  // Kill the programs on exit, which is necessary when running without namespaces.
   process.once('exit', () => {
     for (const { pid } of living) if (pid !== undefined) process.kill(-pid, 'SIGKILL');
   });
@@ -128,7 +131,7 @@ export const mountClient = (name: string, directory: string, local: string): Cli
   return { name, directory, local, start: startIn(named) };
 };
 
-/** A mount that somebody else made: nothing about it is changed. */
+/** Creates a client for an existing mount supplied by the user, without changing the mount. */
 export const foreignClient = (name: string, directory: string, local: string): Client => {
   mkdirSync(local, { recursive: true });
   return { name, directory, local, start: startIn([]) };

@@ -1,6 +1,7 @@
 /**
- * The two raw ways to carry words between clients, with nothing of the product's but the idea: what its
- * exchanges and calls are held against.
+ * Minimal implementations of the two write modes (`--carrier`) for passing messages between
+ * clients: rewriting one file in place, or creating a new file each time. They share no code with
+ * flockstep, and serve as the latency baseline for its exchanges and calls.
  */
 import {
   closeSync,
@@ -18,9 +19,9 @@ import { join } from 'node:path';
 export type Way = 'in-place' | 'fresh-name';
 
 export interface RawCarrier {
-  /** Says a number, larger than all before. */
+  /** Publishes a round number, which must be larger than all previous ones. */
   readonly write: (round: number) => void;
-  /** The largest number that the other side is seen to have said; 0 for none. */
+  /** Returns the highest round number visible from the other side, or 0 if there is none. */
   readonly read: () => number;
 }
 
@@ -39,7 +40,7 @@ export const quietly = <T>(act: () => T, otherwise: T): T => {
   }
 };
 
-/** Two lines written in turn in one file, whose length changes each time. */
+/** Overwrites the two lines of one file alternately, changing the file's length on every write. */
 const inPlace = (own: string, other: string): RawCarrier => {
   const descriptor = openSync(own, 'wx+');
   writeSync(descriptor, ' '.repeat(2 * LINE_BYTES), 0);
@@ -71,7 +72,10 @@ const freshName = (own: string, other: string): RawCarrier => {
   };
 };
 
-/** Names of both sides below `directory`; the own one is made. Nobody looks before it has been listed. */
+/**
+ * Creates this side's file or directory in `directory`. Do not call `read` until a listing shows
+ * the other side's name, or the client may cache it as missing.
+ */
 export const rawCarrier = (directory: string, way: Way, side: number): RawCarrier => {
   const placeOf = (who: number): string => join(directory, `${way}-${who}`);
   const make = way === 'in-place' ? inPlace : freshName;

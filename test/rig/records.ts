@@ -1,4 +1,7 @@
-/** Records of rigs: one file for each, and what the product itself wrote about the proof beside it. */
+/**
+ * Saves and loads the results for each rig (a test file system; see rig.ts). Each rig has one
+ * results file, alongside a copy of flockstep's own lock proof record.
+ */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Qualification } from '../../src/base/records/generated/qualification.ts';
@@ -16,7 +19,10 @@ import type { LockKindsRecord } from './lock-kinds.ts';
 import type { MemberCounts } from './operations-member.ts';
 import type { OutageResult } from './outages/scenarios.ts';
 
-/** docs/evidence/NAME.run.json; parts that a run did not look at stay as an earlier one left them. */
+/**
+ * The contents of docs/evidence/NAME.run.json. Parts that a run does not measure keep their
+ * previous values.
+ */
 export interface RunRecord {
   readonly rig: string;
   readonly title: string;
@@ -30,16 +36,16 @@ export interface RunRecord {
   readonly node: string;
   readonly machine: string;
   readonly mount: string;
-  /** Of the machine, a minute's mean before anything was done. */
+  /** The machine's one-minute load average before the tests started. */
   readonly load?: number;
   readonly qualification?: Qualification;
   readonly demo?: JobRecord;
-  /** The small job of the short form. */
+  /** The small job that `--short` runs. */
   readonly tree?: JobRecord;
   readonly bag?: JobRecord;
   readonly kill?: KillRecord;
   readonly latency?: Latency;
-  /** Of the run that measured it. */
+  /** The load average in the run that measured `latency`. */
   readonly latencyLoad?: number;
   readonly calls?: DurableCalls;
   readonly callsLoad?: number;
@@ -47,20 +53,22 @@ export interface RunRecord {
   readonly refusal?: Refusal;
   readonly doctor?: DoctorRecord;
   readonly faults?: readonly FaultRecord[];
-  /** Of the run that looked at the faults. */
+  /** The date of the run that tested `faults`. */
   readonly faultsDate?: string;
   readonly faultsLoad?: number;
-  /** By the name of the scenario. */
+  /** Results by scenario name. */
   readonly failovers?: Readonly<Record<string, OutageResult & Pick<RunRecord, 'date' | 'load'>>>;
 }
 
-/** What a rig hands back: the parts that it looked at, or why there are none. */
+/**
+ * The results of one launch of a rig: the parts that it measured, or the reason for its failure.
+ */
 export interface Found extends Partial<RunRecord> {
   readonly failed?: string;
   readonly pause?: OutageResult;
   readonly operations?: readonly MemberCounts[];
   readonly largeGroup?: LargeGroupRecord;
-  /** The last record of the product's own, byte for byte. */
+  /** An exact copy of flockstep's latest lock proof record. */
   readonly evidence?: string;
 }
 
@@ -77,16 +85,17 @@ export const saveRecord = (directory: string, name: string, found: Found): void 
   if (found.failed !== undefined) return;
   mkdirSync(directory, { recursive: true });
   const { evidence, ...record } = found;
-  // Byte for byte as the product wrote it: its digest can be checked.
+  // Save the record unmodified, so that its digest can be verified.
   if (evidence !== undefined) writeFileSync(join(directory, `${name}.json`), evidence);
   const path = join(directory, `${name}.run.json`);
   const before = (readJson(path) ?? {}) as Partial<RunRecord>;
   const dated = (record.faults ?? []).map((fault) => ({ ...fault, date: record.date }));
-  // Of a fault that was looked at again the newer record counts.
+  // If a fault was tested again, keep only the newer record.
   const faults = [...(before.faults ?? []), ...dated].filter(
     ({ name }, index, all) => all.findLastIndex((other) => other.name === name) === index,
   );
-  // Circumstances are those of the proof; a run that looked at faults alone adds its own date and load.
+  // The recorded environment describes the run that proved the lock. A run that tested only faults
+  // adds its date and load separately.
   const isMore = record.qualification === undefined && before.qualification !== undefined;
   const ofFaults = { faultsDate: record.date, faultsLoad: record.load };
   const failovers = { ...before.failovers, ...record.failovers };

@@ -1,26 +1,26 @@
 /**
- * What a rig is: one shared file system with two real clients, started on this machine alone.
+ * Defines a rig: a real shared file system with two clients, started entirely on this machine.
  *
- * A rig runs inside namespaces of its own (mounts, processes, network; see catalogue.ts), so that
- * whatever it started is gone when its process is: nothing has to be cleaned up by name.
+ * A rig runs in its own mount, PID and network namespaces (see catalogue.ts). Everything that it
+ * starts disappears when its main process exits, so no explicit cleanup is needed.
  */
 export interface Ended {
   /** Exit status; null when a signal ended it. */
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** On the monotonic clock of the process that looks at it. */
+  /** The time of the exit, on the observing process's monotonic clock. */
   readonly endedAtMs: number;
 }
 
 export interface Running {
   readonly ended: Promise<Ended>;
   readonly isOver: () => boolean;
-  /** SIGKILL to that one process. */
+  /** Sends SIGKILL to this process only, not to its children. */
   readonly kill: () => Promise<void>;
 }
 
-/** One client of the file system: a FUSE process, a mount, or a kernel of its own. */
+/** One client of the file system: a FUSE process, a mount or a guest kernel. */
 export interface Client {
   readonly name: string;
   /** The shared file system as programs of this client see it. */
@@ -28,20 +28,22 @@ export interface Client {
   /** A directory outside the shared file system that this client and the rig both see. */
   readonly local: string;
   readonly start: (argv: readonly string[]) => Promise<Running>;
-  /** For every master there, where the default times do not do. */
+  /** Extra options for every master on this client, if the default timeouts are unsuitable. */
   readonly options?: readonly string[];
 }
 
-/** A fault that begins, and may be taken back. */
+/** A fault that can be injected, and possibly repaired. */
 export interface Fault {
-  /** What is done, for the record. */
+  /** A description of the fault, for the saved results. */
   readonly what: string;
   readonly begin: () => Promise<void>;
-  /** It takes a while to bring it about: times count from its end, not from its begin. */
+  /**
+   * Set if injecting the fault takes a while. Times are then measured from when `begin` completes.
+   */
   readonly countsFromBegun?: true;
-  /** Null when it cannot be taken back. */
+  /** Repairs the fault. Null if it cannot be undone. */
   readonly heal: (() => Promise<void>) | null;
-  /** Names of clients that are gone for good afterwards. */
+  /** The names of the clients that the fault kills permanently. */
   readonly kills?: readonly string[];
 }
 
@@ -54,33 +56,38 @@ export type FaultName = (typeof FAULT_NAMES)[number];
 export interface Rig {
   readonly clients: readonly [Client, Client];
   readonly faults: Partial<Record<FaultName, Fault>>;
-  /** How long the server keeps the locks of a client that has vanished; null = not bounded. */
+  /** How long the server retains the locks of a vanished client, or null if there is no limit. */
   readonly lockLeaseMs: number | null;
-  /** How long calls of one client may hang because another has vanished; default: not at all. */
+  /**
+   * How long one client's file operations may hang after another client vanishes. Defaults to 0.
+   */
   readonly hangsMs?: number;
-  /** Kernels that share the processors with everything else: jobs are made smaller. */
+  /**
+   * Set if the clients are guest kernels, which compete for the host's CPUs. Such rigs get smaller
+   * jobs.
+   */
   readonly isSlow: boolean;
 }
 
-/** What a rig is expected to show. */
+/** The expected outcome of the lock proof on a rig. */
 export type Expectation =
   | { readonly kind: 'qualifies' }
-  /** flock is refused, and `cause` is what the text should name; jobs change to fcntl. */
+  /** The proof fails with flock, so jobs fall back to fcntl. The message must match `cause`. */
   | { readonly kind: 'needs-fcntl'; readonly cause: RegExp }
-  /** Both kernel locks are refused at the start; `cause` is what the text should name. */
+  /** The proof fails at startup with both flock and fcntl. The message must match `cause`. */
   | { readonly kind: 'refused'; readonly status: 65; readonly cause: RegExp };
 
 export interface RigSpec {
   readonly name: string;
   readonly title: string;
   readonly expected: Expectation;
-  /** Program -> Debian package that has it. */
+  /** Maps each required program to the Debian package that provides it. */
   readonly programs: Readonly<Record<string, string>>;
-  /** Debian packages whose versions belong to the record. */
+  /** The Debian packages whose versions are saved with the results. */
   readonly packages: readonly string[];
-  /** Character devices that must be there. */
+  /** The required character devices. */
   readonly devices: readonly string[];
-  /** Starts it below `directory`, an empty directory of its own. */
+  /** Starts the rig in `directory`, which must be empty and not shared with another rig. */
   readonly up: (directory: string) => Promise<Rig>;
 }
 
@@ -99,7 +106,9 @@ export const waitFor = async (
   }
 };
 
-/** The whole of a client's command, which must end with 0. */
+/**
+ * Runs a command on a client and returns its standard output. Throws unless it exits with status 0.
+ */
 export const output = async (client: Client, argv: readonly string[]): Promise<string> => {
   const { status, stdout, stderr } = await (await client.start(argv)).ended;
   if (status !== 0) throw new Error(`${argv.join(' ')} on ${client.name}: ${status}: ${stderr}`);

@@ -1,8 +1,9 @@
 /**
- * Real shared file systems, in short: the lock is proved between two clients and renewed once, and a
- * small job with feedback is done. A rig that lacks a program, a device or root is skipped by name.
+ * Smoke tests on rigs: real shared file systems with two clients, started on this machine. Each
+ * test proves the lock, renews the proof once, and runs a small feedback job. A rig that lacks a
+ * program, a device or root privileges is reported as skipped.
  *
- * All rigs, with the demo, a killed master and faults in flight: `npm run test:rig`.
+ * Use `npm run test:rig` to test all rigs with the demo job, a killed master and injected faults.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -19,7 +20,9 @@ import { command } from '../support/command.ts';
 import { skipUnlessLong } from '../support/long.ts';
 import { tagIf } from '../support/tags.ts';
 
-/** The real servers, and one stacked file system for each way to be refused. */
+/**
+ * The real servers, plus one FUSE or overlay file system for each way in which the proof can fail.
+ */
 const IN_TESTS = [
   'moosefs',
   'nfs4.2',
@@ -30,7 +33,7 @@ const IN_TESTS = [
 ];
 const IN_LONG_FORM = ['bindfs', 'lying-fuse'];
 
-// Each rig has namespaces of its own, and often waits for its server.
+// Rigs run concurrently, because each has its own namespaces and often waits for its server.
 describe('real shared file systems', { concurrency: 2 }, () => {
   for (const spec of RIGS.filter(({ name }) => [...IN_TESTS, ...IN_LONG_FORM].includes(name))) {
     const skip = (IN_LONG_FORM.includes(spec.name) && skipUnlessLong) || reasonToSkip(spec);
@@ -57,7 +60,7 @@ test('the records in docs/evidence pass inspect and contain no machine-specific 
     assert.equal(status, 0, `${name}: ${stdout}`);
   }
   for (const name of readdirSync(place)) {
-    // Not that of a coordination directory.
+    // Match only absolute /tmp paths, not the `tmp` subdirectory of a coordination directory.
     const [, path] =
       /[ "'=:,(](\/tmp\/[^",: ]*)/.exec(readFileSync(join(place, name), 'utf8')) ?? [];
     assert.equal(path, undefined, `${name} names a directory of one machine`);
@@ -78,7 +81,10 @@ test('a fault counts as survived only if all masters exit with status 0 and no c
 
 const namespaceOf = (pid: string): string => readlinkSync(`/proc/${pid}/ns/pid`);
 
-/** Whatever has `mark` in its command, and what lives in a process namespace with such a one. */
+/**
+ * Finds the processes with `mark` in their command line, and all others in their private PID
+ * namespaces.
+ */
 const processesOf = (mark: string): string[] => {
   const pids = readdirSync('/proc').filter((pid) => /^\d+$/.test(pid));
   const quietly = (of: (pid: string) => boolean) => (pid: string) => {
@@ -120,12 +126,12 @@ test(
     });
     context.after(async () => {
       starter.kill('SIGKILL');
-      // With the first process of its namespace every other one ends.
+      // Killing a namespace's init process also kills every other process in it.
       for (const pid of processesOf(scratch)) process.kill(Number(pid), 'SIGKILL');
       await waitFor(() => processesOf(scratch).length === 0, 'its processes to be killed');
       rmSync(scratch, { recursive: true, force: true });
     });
-    // The rig itself, two mounts and what runs on them.
+    // Expect the rig's main process, two mount daemons and at least one program using the mounts.
     await waitFor(() => processesOf(scratch).length >= 4, 'the rig and its mounts');
     starter.kill('SIGKILL');
     await waitFor(() => processesOf(scratch).length === 0, 'its processes to be gone');

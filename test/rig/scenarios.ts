@@ -1,8 +1,9 @@
 /**
- * What is done on a rig: prove the lock, do the demo job, kill a master, and faults in flight.
+ * The scenarios that run on a rig (a test file system with two clients; see rig.ts): proving the
+ * lock, running the demo job, killing a master, and recovering from injected faults.
  *
- * Each scenario returns what it measured, as it goes into the record, and throws when something that
- * must hold does not.
+ * Each scenario returns its measurements in the form in which they are saved, and throws if a check
+ * fails.
  */
 import assert from 'node:assert/strict';
 import type { Qualification } from '../../src/base/records/generated/qualification.ts';
@@ -25,7 +26,7 @@ import {
 import { waitFor, type Client, type Ended, type Rig, type Running } from './rig.ts';
 
 const JOIN_SECONDS = 60;
-/** Exit statuses with which a master may leave a job that another run finishes. */
+/** The acceptable exit statuses for a master whose job may be finished by a later run. */
 const RESUMABLE = [0, 75];
 const isResumable = (status: number | null): boolean => RESUMABLE.includes(status ?? -1);
 
@@ -47,7 +48,10 @@ export const proveLock = async (rig: Rig, renewals: number): Promise<Qualificati
   return record;
 };
 
-/** In ms, each round by itself; a way that was blind has the rounds before it was. */
+/**
+ * The duration of each round trip in milliseconds, by method. If a method's writes stopped being
+ * visible, only the earlier rounds are included.
+ */
 export interface WordTimes {
   readonly inPlace: readonly number[];
   readonly freshName: readonly number[];
@@ -61,15 +65,18 @@ interface Spread {
 }
 
 export interface Latency {
-  /** Chosen by both masters themselves. */
+  /** The write mode that the two masters chose automatically. */
   readonly carrier: string;
-  /** Raw round trips; null: a word was not seen within 3 s. */
+  /**
+   * Round trips with plain file operations in each write mode. Null if a message was not visible
+   * within 3 s.
+   */
   readonly inPlace: Spread | null;
   readonly freshName: Spread | null;
   readonly exchange: Spread;
-  /** A call without effect, from one master to the other and back. */
+  /** The round trip of a call without side effects. */
   readonly call: Spread;
-  /** Of the renewals; the first proof is not among them. */
+  /** The duration of the lock proof's renewals, excluding the initial proof. */
   readonly generation: Spread;
 }
 
@@ -84,23 +91,29 @@ const spreadOf = (values: readonly number[]): Spread => {
   };
 };
 
-/** For each second, in blocks that took turns; 16 at a time, one sync for what comes together. */
+/**
+ * Operations per second, measured in alternating time blocks. Sixteen operations run concurrently,
+ * and those that arrive together share a sync.
+ */
 export interface CallRates {
   readonly blocks: readonly {
-    /** Durable calls from the one client to the other. */
+    /** Durable calls from one client to the other. */
     readonly calls: number;
-    /** Raw appends of the same lines by the process that answers: to a file that grows, … */
+    /** Plain appends of the same lines by the callee's process, to a growing file. */
     readonly growing: number;
-    /** … and into room that was made before, as a journal has it. */
+    /** The same appends into preallocated space, which is how the call journal writes. */
     readonly roomy: number;
   }[];
 }
 
 export interface DurableCalls {
   readonly callsPerSecond: number;
-  /** Of the quicker way. */
+  /** The rate of the faster append method. */
   readonly appendsPerSecond: number;
-  /** Of each block the calls against the quicker appends: median, least and greatest. */
+  /**
+   * The ratio of the call rate to the faster append rate: its median, minimum and maximum over all
+   * blocks.
+   */
   readonly ratio: number;
   readonly ratioLeast: number;
   readonly ratioGreatest: number;
@@ -125,7 +138,10 @@ export const seeDurableCalls = async (rig: Rig): Promise<DurableCalls> => {
   };
 };
 
-/** What words between the two clients take: raw, as exchanges, as calls, in turns; and a generation. */
+/**
+ * Measures the latency between the two clients, alternating between plain files, exchanges and
+ * calls. Also reports the duration of a lock proof.
+ */
 export const seeLatency = async (rig: Rig, qualification: Qualification): Promise<Latency> => {
   const { carrier, inPlace, freshName, exchange, call } = await measureWords(rig);
   const raw = (values: readonly number[]): Spread | null =>
@@ -144,7 +160,7 @@ export interface Refusal {
   readonly status: number;
   readonly message: string;
   readonly seconds: number;
-  /** The message of the refusal names the likely cause. */
+  /** Whether the error message names the likely cause. */
   readonly namesCause: boolean;
 }
 
@@ -176,7 +192,7 @@ export const seeRefusal = async (
   };
 };
 
-/** What must hold of a finished job, whatever happened before. */
+/** Asserts the invariants of a finished job, regardless of any earlier faults. */
 const checkFinished = async (client: Client, job: Job): Promise<Map<string, Published>> => {
   const published = await publishedOf(client, job);
   assert.equal(published.size, job.items, 'every item is published, once');
@@ -188,11 +204,14 @@ const checkFinished = async (client: Client, job: Job): Promise<Map<string, Publ
 export interface JobRecord {
   readonly items: number;
   readonly seconds: number;
-  /** From the start of the first command to that of the last one: all clients have this machine's clock. */
+  /**
+   * The time from the first command's start to the last command's start. These are comparable
+   * because all clients share this machine's clock.
+   */
   readonly workSeconds?: number;
 }
 
-/** A job with feedback, from its start to its end. */
+/** Runs a job to completion with one master on each client. */
 export const doJob = async (rig: Rig, job: Job): Promise<JobRecord> => {
   const from = performance.now();
   const masters = await startMasters(rig.clients, job, 'whole');
@@ -216,10 +235,16 @@ export const doJob = async (rig: Rig, job: Job): Promise<JobRecord> => {
   };
 };
 
-/** A busy machine lets a proof fail in a run that resumes, too: whoever hears 70 or 75 starts it again. */
+/**
+ * On a busy machine, a proof can also fail in the resuming run. That run is therefore retried after
+ * status 70 or 75, as a user would do.
+ */
 const RESUMES_MAX = 3;
 
-/** After a run that was hurt: what was published stays, the rest is done, nothing runs under an old token. */
+/**
+ * Resumes a disrupted job. Asserts that published results are unchanged, the remaining items are
+ * completed, and no command runs under a stale lease token.
+ */
 export const resume = async (
   clients: readonly Client[],
   all: readonly Client[],
@@ -233,7 +258,7 @@ export const resume = async (
     const masters = await startMasters(clients, job, `resumed-${resumes}`);
     ends = await Promise.all(masters.map(({ ended }) => ended));
   } while (resumes < RESUMES_MAX && ends.every(({ status }) => status === 70 || status === 75));
-  // One that was dropped on a busy machine leaves the rest to the other.
+  // On a busy machine, one master may be evicted and leave the remaining work to the other.
   assert.ok(
     ends.some(({ status }) => status === 0) && ends.every(({ status }) => isResumable(status)),
     `${statuses(ends).join(', ')}: ${words(ends)}`,
@@ -268,7 +293,10 @@ export const untilUnderWay = async (
 };
 
 export interface KillRecord {
-  /** The other master: 0 = it took over and finished, 75 = it stopped and the job was resumed. */
+  /**
+   * The surviving master's exit status: 0 if it took over and finished, or 75 if it stopped and the
+   * job was resumed.
+   */
   readonly survivor: number | null;
   readonly seconds: number;
   readonly publishedBefore: number;
@@ -279,8 +307,9 @@ export interface KillRecord {
 const SURVIVOR_MS_MAX = 600_000;
 
 /**
- * kill -9 of the master on client b; that on a finishes or stops by itself. The time is only
- * recorded, because model/takeover asserts its bound in virtual time.
+ * Kills the master on client `b` with SIGKILL. The master on client `a` must then finish or stop by
+ * itself. The time taken is recorded but not checked, because model/takeover checks it in virtual
+ * time.
  */
 export const killMaster = async (rig: Rig, directory: string): Promise<KillRecord> => {
   const options = ['--member-ttl', '6', '--renew-interval', '0'];

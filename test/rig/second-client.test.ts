@@ -1,4 +1,7 @@
-/** Runs second-client.ts on imitated caches, and in the long form on real servers too. */
+/**
+ * Runs second-client.ts on a file system with simulated caches and, with FLOCKSTEP_TEST_LONG=1, on
+ * real servers.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { skipUnlessLong } from '../support/long.ts';

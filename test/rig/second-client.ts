@@ -1,7 +1,7 @@
 /**
- * One client runs a job, and the other uses every command that reads or steers it. The second client
- * looks at each thing before it changes, so that its caches hold the old state. Gate files hold the
- * commands, so the order of events does not depend on speed.
+ * One client runs a job, while the other uses every command that reads or controls it. The second
+ * client reads each file before it changes, so that its caches are stale. The job's commands wait
+ * for files that the test creates, so the order of events does not depend on timing.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -13,14 +13,17 @@ import { waitFor, type Client, type Rig, type Running } from './rig.ts';
 const CLI = join(repository, 'dist/src/cli/main.js');
 const TIMEOUT_MS = 180_000;
 
-/** Prints until its gate opens. */
+/** This command prints repeatedly until the test creates its `.go` file. */
 const ITEM = `touch "$LOCAL/$1.begun"
 until [ -e "$LOCAL/$1.go" ]; do cat "$LOCAL/word"; sleep 0.5; done
 echo "file of $1" >"$2/made"; echo "end of $1"`;
 const RUN =
   'flockstep run --output out --workers 4 -- sh "$LOCAL/item" {} {out} ::: first talker doomed last';
 
-/** A busy machine may read slowly, which `why` rightly reports with status 1. */
+/**
+ * Runs `why`, but tolerates status 1 for a slow file system, which a busy machine can legitimately
+ * cause.
+ */
 const WHY = `said=$(flockstep why out); status=$?; echo "$said"
   case $said in *'The file system is slow'*) ;; *) exit $status ;; esac`;
 
@@ -108,7 +111,10 @@ const readEndedJob = async (b: User): Promise<void> => {
   await b.expect('flockstep verify out', 0);
 };
 
-/** Resolves to the seconds after which the second client had a new line of output, and a new result. */
+/**
+ * Runs the scenario. Returns how many seconds the second client took to see a new line of output
+ * and a new result.
+ */
 export const useFromSecondClient = async ({ clients }: Rig): Promise<Record<string, number>> => {
   const [a, b] = [new User(clients[0]), new User(clients[1])];
   a.write('item', ITEM);
@@ -125,7 +131,8 @@ export const useFromSecondClient = async ({ clients }: Rig): Promise<Record<stri
   await b.sees('followed', 'early');
   a.write('word', 'late\n');
   const lineSeconds = await b.sees('followed', 'late');
-  // As when the step finds a result a moment before its file is published.
+  // Make the client cache `files` as missing, as happens when a step finds a result just before its
+  // file is published.
   await b.expect('test -e out/files', 1);
   a.write('first.go');
   const resultSeconds = await b.sees('passed', 'file of first');
@@ -148,13 +155,19 @@ export const useFromSecondClient = async ({ clients }: Rig): Promise<Record<stri
   return { lineSeconds, resultSeconds };
 };
 
-/** The old files live on under other names, so that the second client's handles of them stay valid. */
+/**
+ * Returns a script that writes the given version of each file. Old files are renamed, not deleted,
+ * so that the second client's handles to them stay valid.
+ */
 const filesOf = (version: string): string => `put() { [ ! -e $1 ] || mv $1 $1~; echo "$2" >$1; }
   put bin/tool.sh 'echo script-${version} $(cat "$@")'
   for file in reads/a raw/b ref/genome; do put $file ${version}; done
   put sheets/all.csv "$(printf 'sample,tag\\na,a-${version}\\nb,b-${version}')"`;
 
-/** One client replaces what a line names, and the other runs the line at once. */
+/**
+ * One client replaces the files that a command line refers to, and the other immediately runs that
+ * command line.
+ */
 export const runAfterReplacement = async ({ clients }: Rig): Promise<void> => {
   const [a, b] = [new User(clients[0]), new User(clients[1])];
   await a.expect('mkdir bin reads raw ref sheets && ln -s ../raw/b reads/b', 0);

@@ -1,6 +1,7 @@
 /**
- * Every way to use flockstep survives a pause of its file server, with default options. SIGSTOP to
- * bindfs imitates the pause. Each case has its own mounts, and all of them wait at the same time.
+ * Tests that every way of using flockstep survives a file server pause with default options. The
+ * pause is simulated by sending SIGSTOP to bindfs. Each case has its own mounts, so all cases wait
+ * concurrently.
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -15,13 +16,13 @@ import { sleep } from './rig.ts';
 import { bindfs } from './systems/stacked.ts';
 
 const PAUSES_SECONDS = [300, 45];
-/** Starting takes most of the CPU time, so the cases take turns. */
+/** Stagger the cases, because startup accounts for most of their CPU time. */
 const START_INTERVAL_MS = 4_000;
 
 const skip = skipUnlessLong || reasonToSkip(bindfs) || missingCloudpickle;
 let started = 0;
 const awaitTurn = (): Promise<void> => sleep(START_INTERVAL_MS * started++);
-// Each running rig listens for signals.
+// Each concurrent `launchRig` adds signal listeners.
 process.setMaxListeners(Infinity);
 
 describe('a paused server', { concurrency: true }, () => {

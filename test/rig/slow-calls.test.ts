@@ -1,4 +1,4 @@
-/** The watch over slow file calls on rigs sees each kind of wait that it is there for. */
+/** Tests that slow-calls.ts detects each kind of delay that it is meant to report. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -11,8 +11,8 @@ const BOUND_MS = 400;
 const watcher = join(import.meta.dirname, 'slow-calls.js');
 
 /**
- * What is noted of a program, whose first argument is a directory of its own. Its clock stands still
- * unless it changes `nowMs`.
+ * Runs a script under slow-calls.ts and returns the logged lines. The script gets a temporary
+ * directory as its first argument, and its clock advances only when it changes `nowMs`.
  */
 const notesOf = (
   context: TestContext,
@@ -57,7 +57,7 @@ test('the slow-call monitor reports a file that appears only after prolonged fai
 });
 
 test('the slow-call monitor reports slow synchronous and thread pool calls', (context) => {
-  // Node reads the option during the call.
+  // Node reads the `bigint` option during the call, so its getter can advance the clock.
   const notes = notesOf(
     context,
     `const descriptor = openSync('file', 'r');
@@ -106,7 +106,8 @@ describe("monitoring of a master's helper processes", { skip: shimMissing }, () 
        await lock.close();`,
       shim.environment,
     );
-    // The helper has a real clock, so on a busy machine other calls are noted too.
+    // The helper process that takes the locks uses the real clock, so other calls may also be
+    // logged on a busy machine.
     const text = notes.join('\n');
     assert.match(text, /openSync \S+locks\/one took \d+ ms[^]*flock \S+locks\/one took \d+ ms/);
     assert.doesNotMatch(text, /pipe:|socket:/);

@@ -1,27 +1,32 @@
 /**
- * Loaded into each program of ours on a rig (`--import slow-calls.js?DIRECTORY`): notes a file call that
- * took as long as the member TTL, and a name that was looked up in vain for as long before it was found.
- * Whoever follows the rules of the medium never waits so, where nothing is wrong with the file system: a
- * client of NFS may remember for 30 s that a name is absent. `&MS` after the directory sets another bound.
+ * Preloaded into every flockstep process in the real file system tests
+ * (`--import slow-calls.js?DIRECTORY`). It logs each file operation that takes at least WAIT_MS,
+ * and each name that is polled unsuccessfully for that long before it appears. Append `&MS` to the
+ * directory to set a different threshold.
  *
- * Watched: every synchronous call of node:fs that asks the file system, those given to threads, those of
- * fs.promises and of its handles, and flock; in this process and in each program of Node that it starts
- * (the lock process, the worker host), which load this by NODE_OPTIONS. Not watched:
- * what is read from or written to a pipe or a socket without a name, since that waits for somebody.
+ * On a healthy file system, such a delay means that the code broke the protocol's file access
+ * rules. For example, an NFS client may cache a name as missing for 30 s.
+ *
+ * It monitors the synchronous, callback and promise functions of node:fs, file handle methods, and
+ * flock. Node child processes (the lock process and the worker host) load it through NODE_OPTIONS.
+ * I/O on anonymous pipes and sockets is ignored, because it waits for another process.
  */
 import fs from 'node:fs';
 import { createRequire, syncBuiltinESMExports } from 'node:module';
 // oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import '../support/inherit-preloads.ts';
 
-/** A master that is silent for so long is lost: no call may take it. */
+/** The default threshold. No call may take this long, because a stalled master risks eviction. */
 const WAIT_MS = 10_000;
-/** Fewer looks are no waiting: somebody looked twice, long apart. */
+/**
+ * The number of failed lookups that counts as polling. Fewer may just be unrelated lookups that are
+ * far apart.
+ */
 const MISSES = 10;
 const NAMES_MAX = 4_096;
 const ABSENT = new Set(['ENOENT', 'ESTALE']);
 
-/** Looks by name. */
+/** Functions that look up a path. */
 const LOOKS = ['openSync', 'lstatSync', 'statSync', 'readdirSync', 'accessSync', 'readFileSync'];
 const OTHERS = [
   'closeSync',
@@ -42,7 +47,7 @@ const OTHERS = [
   'realpathSync',
   'statfsSync',
 ];
-/** Whose last argument is told the result. */
+/** Functions that run in the thread pool and take a callback as their last argument. */
 const THREADED = [
   ...['fsync', 'unlink', 'open', 'read', 'write', 'readdir', 'stat', 'close'],
   ...['access', 'chmod', 'lstat', 'mkdir', 'readlink', 'rmdir', 'symlink', 'utimes'],
@@ -73,12 +78,12 @@ const noteFound = (path: string): void => {
     note(`${path} was looked up ${miss.count} times within ${Math.round(waitedMs)} ms`);
 };
 
-/** Of a descriptor its file. */
+/** Returns the path that a call refers to, resolving a descriptor if necessary. */
 const nameOf = (target: unknown): string => {
   try {
     return typeof target === 'number' ? readLink(`/proc/self/fd/${target}`) : String(target);
   } catch {
-    // Closed meanwhile.
+    // The descriptor has already been closed.
     return String(target);
   }
 };
@@ -109,7 +114,7 @@ const looking =
   (path, ...rest) => {
     try {
       const result = call(path, ...rest);
-      // lstat with throwIfNoEntry: false.
+      // With `throwIfNoEntry: false`, lstat returns undefined for a missing file.
       if (typeof path === 'string') (result === undefined ? noteMiss : noteFound)(path);
       return result;
     } catch (error) {
@@ -150,7 +155,7 @@ const calls = fs as unknown as Record<string, Call>;
 const replace = (names: readonly string[], make: (name: string, call: Call) => Call): void => {
   for (const name of names) {
     const call = calls[name];
-    // `realpathSync.native` and its like stay where they are.
+    // Preserve the function's properties, such as `realpathSync.native`.
     if (call !== undefined) calls[name] = Object.assign(make(name, call), call);
   }
 };
@@ -158,7 +163,7 @@ replace(LOOKS, (name, call) => timed(name, looking(call)));
 replace(OTHERS, timed);
 replace(THREADED, threaded);
 
-/** Of fs.promises: what asks by name, and what a handle does. */
+/** The fs.promises functions that take a path. OF_HANDLE lists the file handle methods. */
 const BY_NAME = [
   'access',
   'appendFile',
@@ -208,7 +213,7 @@ for (const name of BY_NAME) {
   if (call !== undefined) promises[name] = promised(`promises.${name}`, call, (_, path) => path);
 }
 const descriptorOf = (handle: unknown): unknown => (handle as { fd: number }).fd;
-// The class of handles has no name of its own: one of them shows it.
+// The FileHandle class is not exported, so get its prototype from an instance.
 const handle = await fs.promises.open(import.meta.filename);
 const methods = Object.getPrototypeOf(handle) as Record<string, Call>;
 await handle.close();
@@ -221,7 +226,7 @@ try {
   const locks = createRequire(import.meta.url)('fs-ext') as Record<string, Call>;
   locks['flockSync'] = timed('flock', locks['flockSync'] as Call);
 } catch {
-  // Not built: then nobody locks.
+  // The fs-ext addon is not built, so there are no lock calls to monitor.
 }
 
 syncBuiltinESMExports();

@@ -1,11 +1,12 @@
 /**
- * One of two masters of a rig that measure what words between them take: raw, as an exchange, as a call.
- * Blocks of each alternate, so that all see the same machine.
+ * One of two masters that measure message latency between two file system clients. They compare
+ * plain file operations in each write mode (`Way`), flockstep's all-to-all exchange, and its calls.
+ * The methods alternate in blocks, so that machine load affects them equally.
  *
  *   node words.js RANK DIRECTORY LOCAL
  *
- * Rank 0 prints a WordTimes when it is through. A way whose word was not seen within 3 s is not
- * measured again: it is blind.
+ * Rank 0 prints a `WordTimes` at the end. If a message is not visible within 3 s, its write mode is
+ * marked "blind" and is not measured again.
  */
 import { mkdirSync, readdirSync, writeFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,7 +33,7 @@ import type { WordTimes } from './scenarios.ts';
 const BLOCKS = 5;
 const ROUNDS = 10;
 const BLIND_MS = 3_000;
-/** Both ways are compared for a second or two before one is chosen. */
+/** Time for the masters to choose a write mode. They compare both for a second or two. */
 const SETTLING_MS = 3_000;
 const LIMIT_MS = 300_000;
 const EPOCH = 'ab'.repeat(32);
@@ -109,7 +110,8 @@ void master.then(({ exitCode, error, summary }) => {
 setTimeout(() => process.exit(1), LIMIT_MS).unref();
 const service = await calls;
 
-// --- registers of the product beside those of the masters ---------------------------------------------
+// The exchanges use their own pair of registers (per-process state files), separate from those of
+// the masters.
 
 const incarnationOf = (of: number): string => `${of}`.padStart(32, 'e');
 const { clock, directory, wakeup } = ports;
@@ -139,7 +141,10 @@ const own = new OwnRegister({
     lifecycle: 'running',
   },
 });
-/** Nobody looks for a name that is not there: some clients remember that for half a minute. */
+/**
+ * Waits until a listing shows all `names`. Looking one up too early would make some clients cache
+ * it as missing for half a minute.
+ */
 const untilListed = async (path: string, names: readonly string[]): Promise<void> => {
   for (;;) {
     const listed = quietly(() => readdirSync(path), []);
@@ -169,7 +174,7 @@ const exchange = async (more: object = {}): Promise<readonly unknown[]> => {
   return result.payloads;
 };
 
-// --- blocks ---------------------------------------------------------------------------------------
+// Measure each method in alternating blocks.
 
 const times: { -readonly [Key in keyof WordTimes]: WordTimes[Key][number][] } = {
   inPlace: [],
@@ -199,7 +204,10 @@ await untilListed(
   WAYS.map((way) => `${way}-${other}`),
 );
 
-/** False when a word was not seen in time. */
+/**
+ * Runs one block of round trips with plain file operations. Returns false if a message was not
+ * visible in time.
+ */
 const rawRounds = async (way: Way): Promise<boolean> => {
   const raw = raws.get(way);
   if (raw === undefined || raw.isBlind) return false;
@@ -227,7 +235,7 @@ for (let block = 0; block < BLOCKS; block += 1) {
   for (const way of WAYS) {
     await exchange();
     const saw = await rawRounds(way);
-    // Blind for one is blind for both.
+    // If either side missed a message, both stop measuring this write mode.
     const reported = (await exchange({ saw })) as readonly { readonly saw?: boolean }[];
     const raw = raws.get(way);
     if (raw !== undefined) raw.isBlind = !reported.every((each) => each.saw === true);
@@ -245,7 +253,7 @@ for (let block = 0; block < BLOCKS; block += 1) {
 await exchange();
 if (rank === 0)
   writeSync(1, `${JSON.stringify({ carrier: own.current.carrier.uses, ...times })}\n`);
-// Root's last word is seen before root goes.
+// Give the other master time to read root's last message before root exits.
 await sleep(1_000);
 end.abort('measured');
 await Promise.race([master, sleep(20_000)]);

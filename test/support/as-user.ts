@@ -1,4 +1,7 @@
-/** A command as another user, who need not be able to read this checkout: node as-user.js UID WORD… */
+/**
+ * Runs a flockstep command as another user, who does not need read access to this checkout. Usage:
+ * node as-user.js UID WORD…
+ */
 import { answer } from './bundle.ts';
 
 const [id = '', ...words] = process.argv.slice(2);

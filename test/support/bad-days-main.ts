@@ -1,9 +1,9 @@
 /**
- * Many seeds of bad-days-run.ts in one plain process.
+ * Runs the simulation in bad-days-run.ts for many seeds, outside the test runner.
  *
  *   node dist/test/support/bad-days-main.js [--first 1] [--count 1000]
  *
- * Exit status: 1 when some seed failed.
+ * Exits with status 1 if any seed fails.
  */
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/errors/errors.ts';

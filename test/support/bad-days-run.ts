@@ -1,8 +1,10 @@
 /**
- * Bad days of a small cluster, drawn from one seed: hosts sleep, single file calls fail, and inputs kill the
- * master that runs them. A master that was killed is started again, as a launcher does.
+ * Simulates a small cluster with random failures derived from one seed: hosts stall, individual
+ * file operations fail, and some inputs kill the master that runs them. Killed masters are
+ * restarted, as a launcher would do.
  *
- * Checked: every input has one result, or one honest failure; only masters that were struck end early.
+ * Checks that every input ends with exactly one result or one genuine failure, and that only
+ * masters hit by a fault exit early.
  */
 import assert from 'node:assert/strict';
 import {
@@ -35,7 +37,7 @@ const DIES_AFTER_MS = 40;
 export interface BadDaysTally {
   failedCalls: number;
   sleepers: number;
-  /** Of those, masters that the others had gone on without. */
+  /** The number of stalled masters that the others evicted. */
   evicted: number;
   killed: number;
   failedItems: number;
@@ -56,7 +58,7 @@ const drawErrors = (random: SeededRandom, clients: number): ErrorRule[] =>
     errno: random.pick(ERRNOS),
     client: random.below(clients),
     effect: random.pick(['before', 'after'] as const),
-    // Once the masters have met: before that there is no job to lose.
+    // Inject errors only after the masters have formed a view, because no job exists before then.
     fromMs: 1_000 + 4_000 * random.unit(),
     untilMs: Infinity,
     probability: 1,
@@ -74,7 +76,7 @@ class Cluster {
     this.durationMs = durationMs;
   }
 
-  /** A master, and those that are started in its place; resolves to how the last one ended. */
+  /** Runs a master, and restarts it whenever it is killed. Returns the outcome of the last one. */
   async run(size: number, rank: number): Promise<MasterOutcome> {
     for (let life = 0; ; life += 1) {
       const master = this.start(size, rank, life);
@@ -146,7 +148,7 @@ export const runBadDays = (seed: number, tally: BadDaysTally): Promise<void> => 
       slept.add(victim);
       victim.master.pause(lengthMs);
       tally.sleepers += 1;
-      // Where all sleep, nobody goes on without anybody, but for masters that were started again.
+      // If all masters stall together, only a restarted master can evict them.
       const isPassed = !isAllAsleep || deadly.length > 0;
       if (isPassed && lengthMs > TTL_MS) cluster.isStruck.add(victim);
       if (!isAllAsleep) await world.sleep(1_000 * random.unit());
@@ -176,7 +178,8 @@ export const runBadDays = (seed: number, tally: BadDaysTally): Promise<void> => 
       publishedIn(world).toSorted(),
       innocent.map((text) => `got ${text}`).toSorted(),
     );
-    // Somebody has seen the end; whoever was evicted has not.
+    // Check the failed items only if some master saw the job finish, which an evicted master does
+    // not.
     if (outcomes.some(({ exitCode }) => exitCode < 2))
       assert.deepEqual([...failed].toSorted(), deadly.toSorted());
   });

@@ -1,6 +1,6 @@
 /**
- * Preloaded into a program (`--import`): SIGURG blocks its event loop for BLOCKED_MS, as a long synchronous
- * computation would. Its helpers, its threads and the processes that it started go on meanwhile.
+ * A preload (`--import`) that makes SIGURG block the event loop for BLOCKED_MS, as a long
+ * synchronous computation would. The program's other threads and child processes keep running.
  */
 import { isMainThread } from 'node:worker_threads';
 

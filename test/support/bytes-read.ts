@@ -1,4 +1,4 @@
-/** What processes have read, as Linux counts it. */
+/** Reads Linux's per-process count of bytes read. */
 import { readFileSync } from 'node:fs';
 
 /** Includes the children that the process has waited for. */

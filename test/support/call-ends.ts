@@ -1,6 +1,7 @@
 /**
- * Both ends of calls in one process, over real registers, folders and journals: so that nobody waits for
- * another process, and what a call costs and leaves behind is all in one place.
+ * Runs both endpoints of flockstep's calls in one process, with real directories, journals and
+ * registers (the masters' state files). Neither side waits for another process, and a call's entire
+ * cost and leftovers can be measured in one place.
  */
 import { RealDirectory } from '../../src/host/fs/directory.ts';
 import { DirectoryJournalFiles } from '../../src/host/fs/journal.ts';
@@ -52,7 +53,7 @@ export interface End {
 }
 
 export class CallEnds {
-  /** Sessions of the first one are persistent, those of the second are not. */
+  /** `first` uses persistent call sessions, and `second` does not. */
   readonly first: End;
   readonly second: End;
   readonly directory: RealDirectory;
@@ -64,7 +65,7 @@ export class CallEnds {
     this.first = this.endOf(0, true);
     this.second = this.endOf(1, false);
     const ends = [this.first, this.second];
-    // What a master's main loop does for its calls.
+    // Poll and send heartbeats, as a master's main loop would.
     this.beating = setInterval(() => {
       for (const { own, peers, service } of ends) {
         peers.pollAll();
@@ -77,20 +78,20 @@ export class CallEnds {
   static async open(root: string): Promise<CallEnds> {
     await openCoordinationDirectory(root, { create: true });
     const directory = new RealDirectory(root);
-    // As two masters of one host know of each other: registers are not synced.
+    // Declare both endpoints to be on the same host, so that registers are not synced to disk.
     directory.medium.setReach({ here: SIZE, elsewhere: 0 });
     await directory.makeDirectory(layout.state(EPOCH));
     return new CallEnds(directory);
   }
 
-  /** Calls the other end; throws unless it is answered well. */
+  /** Calls the other endpoint, and throws unless the reply is a success. */
   async call(from: End, procedure: 'bench.echo' | 'bench.add'): Promise<void> {
     const to = from === this.first ? 1 : 0;
     const said = await from.service.call(to, procedure, { value: 7 });
     if (said.kind !== 'replied' || !said.ok) throw new Error(JSON.stringify(said));
   }
 
-  /** So many calls, so many of them at a time. */
+  /** Makes `count` calls, with up to `lanes` in flight at once. */
   async calls(
     from: End,
     procedure: 'bench.echo' | 'bench.add',

@@ -1,6 +1,7 @@
 /**
- * The replier of call-job.ts: the product's, on real time, until it is stopped or killed. Its effects
- * outside and with a mark are files below HOME that it writes itself.
+ * The callee process for call-job.ts. It runs the production `Replier` with a real clock until it
+ * is stopped or killed. Procedures of the effect classes `outside` and `marked` record their
+ * effects in files under the plan's `home` directory.
  */
 import { appendFileSync, existsSync, linkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -28,7 +29,7 @@ export interface ReplierJobPlan {
 
 export interface ReplierStarted {
   readonly life: number;
-  /** Slots that are `running` in what was recovered. */
+  /** The number of call slots in the `running` state after recovery from the journal. */
   readonly running: number;
   readonly pending: number;
 }
@@ -37,10 +38,14 @@ const { home, epoch, mutant } = JSON.parse(process.argv[2] ?? '{}') as ReplierJo
 const directory = new RealDirectory(`${home}/shared`);
 const clock = new RealClock();
 
-/** Before it is posted: the witness knows at least of everything that anybody can have seen. */
+/**
+ * Logs each reply before posting it, so that the log includes every reply that a caller could have
+ * seen.
+ */
 class ToldMail extends ListingMail {
   override post(to: string, kind: MailKind, name: string, text: string) {
-    // A kill can cut a long write, so each record begins a line and ends with a tab, which JSON escapes.
+    // A kill can truncate a long write. To detect this, each record starts on a new line and ends
+    // with a tab, which cannot occur unescaped in the JSON.
     appendFileSync(`${home}/published`, `\n${JSON.stringify({ to, kind, name, text })}\t\n`);
     return super.post(to, kind, name, text);
   }
@@ -56,7 +61,7 @@ const putMark = (mark: string): void => {
 };
 
 const changed = (procedure: Procedure): Procedure =>
-  // The mistake: an act outside without a durable intent.
+  // Deliberate bug: perform an external effect without first recording the intent durably.
   mutant === 'no-intent' && procedure.effect === 'outside'
     ? { ...procedure, effect: 'none' }
     : procedure;
@@ -85,7 +90,7 @@ const journal: JournalPort = new Journal(new DirectoryJournalFiles(path));
 if (mutant === 'told-early') {
   const append = journal.append.bind(journal);
   journal.append = async (lines) => {
-    // The mistake: told before it is durable.
+    // Deliberate bug: reply before the journal entry is durable.
     void setTimeout(60).then(() => append(lines));
     await Promise.resolve();
   };

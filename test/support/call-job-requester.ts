@@ -1,7 +1,10 @@
 /**
- * The requester of call-job.ts: the product's, with an outbox, on real time. It asks for what
- * call-job-work.ts lists, once each; what an earlier life has issued is left to the outbox. Before a call is
- * handed over its number goes into `issued`, its outcome into `outcomes`.
+ * The caller process for call-job.ts. It runs the production `Requester` with a real clock and an
+ * outbox, which stores unanswered calls across restarts.
+ *
+ * It makes each call in call-job-work.ts once, and relies on the outbox to resend those issued
+ * before a restart. Each call is logged to the file `issued` before it is sent, and its outcome is
+ * logged to `outcomes`.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';
@@ -93,7 +96,8 @@ const other = async (): Promise<void> => {
   const requester = requesterOf(OTHER, null);
   await requester.call([{ step: 'slow.read', arguments: { gate: 'other' } }]);
   await ask(requester, OTHER, first);
-  // The last one names the session, which no other life of it has: it is asked for once all the same.
+  // The last call contains the session ID, which changes on every restart. Log a fixed marker, so
+  // that it is still issued only once.
   if (!issued.has('other is done')) {
     issued.add('other is done');
     appendFileSync(issuedFile, 'other is done\n');
@@ -104,10 +108,10 @@ const other = async (): Promise<void> => {
 
 serve({
   start: () => ({}),
-  /** Resolves when everything was asked for and nothing is out. */
+  /** Resolves once all calls have been issued and none is outstanding. */
   done: async () => {
     const others = other();
-    // After it everything that the outbox holds is out again.
+    // By the time this call returns, all calls in the outbox have been resent.
     await requester.call([{ step: 'slow.read', arguments: { gate: 'begin' } }]);
     for (const group of groupsOf(isLarge))
       await Promise.all(group.map((work) => ask(requester, REQUESTER, work)));

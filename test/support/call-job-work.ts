@@ -1,4 +1,7 @@
-/** What the requester of call-job.ts asks for: every class of effect, alone, together, and a shrink. */
+/**
+ * The calls that the caller in call-job.ts makes: every effect class, both alone and concurrently,
+ * and a call that shrinks the slot table.
+ */
 import {
   PROCEDURE_STEPS,
   PROGRAM,
@@ -9,7 +12,10 @@ import {
 
 export const REPLIER = 'rank-0';
 export const REQUESTER = 'rank-1';
-/** A second one without an outbox, which ends its session. */
+/**
+ * A second caller, which does not store its calls across restarts and which destroys its session at
+ * the end.
+ */
 export const OTHER = 'tool-2';
 
 export type EffectClass = 'none' | 'journal' | 'marked' | 'outside';
@@ -27,7 +33,7 @@ const put = (value: number): CallStep => step('marked.put', { value: `${value}` 
 const act = (gate: number): CallStep => step('slow.act', { gate: `${gate}` });
 const grow = (bytes: number): CallStep => step('text.grow', { bytes });
 
-/** Works of a group are out together; each is unlike any other. */
+/** The calls in each group are in flight together. No two calls are identical. */
 const GROUPS: readonly (readonly Work[])[] = [
   [work('journal', add(1))],
   [work('marked', put(1))],
@@ -42,7 +48,7 @@ const GROUPS: readonly (readonly Work[])[] = [
   [work('marked', put(3))],
 ];
 
-/** Replies so large that the journal is compacted while it is at work. */
+/** Calls with replies large enough to make the callee compact its journal during the test. */
 const LARGE: readonly (readonly Work[])[] = Array.from({ length: 6 }, (_, group) =>
   Array.from({ length: 4 }, (_, index) => work('journal', grow(60_000 + 4 * group + index))),
 );
@@ -50,7 +56,7 @@ const LARGE: readonly (readonly Work[])[] = Array.from({ length: 6 }, (_, group)
 export const groupsOf = (isLarge: boolean): readonly (readonly Work[])[] =>
   isLarge ? [...LARGE, ...GROUPS] : GROUPS;
 
-/** Of the other one: the last of them ends its session. */
+/** The second caller's calls. The last one destroys its session. */
 export const otherWorks = (session: string): readonly Work[] => [
   work('journal', add(20)),
   work('journal', add(21), step('destroy-session', { session, force: false })),

@@ -1,10 +1,12 @@
 /**
- * A session between two real processes on a real directory that may die or be lied to at any file call,
- * and what must hold afterwards, whatever happened.
+ * Runs calls between two real processes, a requester (caller) and a replier (callee), on a real
+ * directory, and then checks the protocol's invariants. At any file operation, the fault injection
+ * shim may kill a process or return a false result. Killed processes are restarted until all calls
+ * have completed; each start is called a "life".
  *
- * The witnesses are files that are written when a thing happens: effects where they happen, replies
- * before they are published, outcomes when a caller hears them. States of procedures are read back
- * from the journal at the end. A process that was killed is started again until all calls have ended.
+ * The checks use logs written as events happen: effects when they occur, replies before they are
+ * published, and outcomes when the caller receives them. The procedures' state is read from the
+ * replier's journal at the end.
  */
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
@@ -35,12 +37,15 @@ const PROGRAMS = {
   requester: '../support/call-job-requester.js',
 } as const;
 
-/** Longer than any session takes on a busy machine: a stuck one never ends. */
+/**
+ * A timeout to detect a stuck session. It is longer than any working session takes, even on a busy
+ * machine.
+ */
 const JOB_MS = 300_000;
 const LIVES_MAX = 12;
 
 export interface JobWish {
-  /** Rules of the shim for the n-th life of a process, counted from 1. */
+  /** Returns the fault injection rules for a process's n-th start, counting from 1. */
   readonly rules?: (role: Role, life: number) => readonly string[];
   readonly mutant?: ReplierJobPlan['mutant'];
   readonly isLarge?: boolean;
@@ -49,9 +54,12 @@ export interface JobWish {
 export interface Death {
   readonly role: Role;
   readonly life: number;
-  /** Before it had read its journal. */
+  /** Whether the process died before it had read its journal. */
   readonly wasStarting: boolean;
-  /** Call, when, path; then what was to be written, if anything. */
+  /**
+   * `at` gives the file operation, the moment of the kill and the path. `bytes` is the data being
+   * written, if any.
+   */
   readonly at: string;
   readonly bytes: string;
 }
@@ -63,7 +71,7 @@ interface Published {
   readonly reply: Reply;
 }
 
-/** What a replier may never say to a requester that keeps the rules. */
+/** Statuses that a replier must never return to a requester that follows the protocol. */
 const NEVER: ReadonlySet<number> = new Set([
   STATUS.SEQ_MISORDERED,
   STATUS.SEQ_FALSE_RETRY,
@@ -77,9 +85,12 @@ export class CallJob {
   readonly epoch = randomBytes(32).toString('hex');
   readonly deaths: Death[] = [];
   readonly starts: ReplierStarted[] = [];
-  /** File calls whose reply got lost: call, how, path. */
+  /**
+   * The file operations whose reply was lost, each with the operation, the kind of fault and the
+   * path.
+   */
   lost: readonly string[] = [];
-  /** Calls whose reply their caller has heard. */
+  /** The number of calls whose caller received a reply. */
   replied = 0;
   private readonly shim: Shim;
   private readonly wish: JobWish;
@@ -92,7 +103,7 @@ export class CallJob {
     for (const folder of ['shared', 'marks']) mkdirSync(join(this.home, folder));
   }
 
-  /** Runs it to its end and checks everything. */
+  /** Runs the session to completion and checks all invariants. */
   static async run(shim: Shim, wish: JobWish = {}): Promise<CallJob> {
     const job = new CallJob(shim, wish);
     try {
@@ -123,7 +134,7 @@ export class CallJob {
     }
   }
 
-  /** Starts it again each time that it was killed, until the requester is done. */
+  /** Runs a process, and restarts it whenever it is killed, until the requester is done. */
   private async live(role: Role): Promise<void> {
     for (let life = 1; !this.hasEnded; life += 1) {
       assert(life <= LIVES_MAX, `${role} dies again and again`);
@@ -162,7 +173,7 @@ export class CallJob {
     rmSync(this.home, { recursive: true, force: true });
   }
 
-  // --- what must hold -----------------------------------------------------------------------------
+  // The methods below check the invariants.
 
   private async check(): Promise<void> {
     const table = await this.recovered();
@@ -196,7 +207,10 @@ export class CallJob {
       }
   }
 
-  /** One body for each number, numbers go up by one, nobody is told that he broke the rules. */
+  /**
+   * Checks that each sequence number has only one reply body, that sequence numbers increase by
+   * one, and that no reply reports a protocol violation.
+   */
   private checkPublished(all: readonly Published[]): void {
     const bodies = new Map<string, string>();
     const last = new Map<string, number>();
@@ -213,7 +227,8 @@ export class CallJob {
       }
       const body = JSON.stringify(reply.body);
       if (header === null && !body.includes('"create-session"')) {
-        // Of the others each time counts anew: they ask for what is there, or end what is not there any more.
+        // Sessionless calls other than create-session run again on each retry, so their replies may
+        // differ. They only query existing state, or remove state that may already be gone.
         const [, clientId = ''] = /"clientId":"([0-9a-f]+)"/.exec(body) ?? [];
         if (clientId === '') continue;
         assert.equal(clients.get(clientId) ?? to, to, 'a client id is given once');
@@ -238,7 +253,10 @@ export class CallJob {
     }
   }
 
-  /** Nothing is running when a life begins; each life has a higher number. */
+  /**
+   * Checks that no slot is running after recovery, and that the journal generation (`life`)
+   * increases with every start.
+   */
   private checkLives(): void {
     for (const [index, { life, running }] of this.starts.entries()) {
       assert.equal(running, 0, 'a slot is running after recovery');
@@ -246,7 +264,10 @@ export class CallJob {
     }
   }
 
-  /** Bounds the files of each kind in one mailbox, and the sessions of one requester that may be there at once. */
+  /**
+   * Checks the limits on files of each kind in a requester's mailbox directory, per slot and across
+   * its concurrent sessions.
+   */
   private checkBounds(): void {
     const mailboxes = join(this.home, 'shared', layout.callsTo(this.epoch, REPLIER));
     for (const from of namesIn(mailboxes))
@@ -256,7 +277,8 @@ export class CallJob {
           .map((name) => name.split('.').slice(0, 2).join('.'));
         for (const place of new Set(places))
           assert(
-            // The next one may lie beside the last one, which its writer is about to remove.
+            // Allow two, because a new file may appear just before its writer removes the previous
+            // one.
             places.filter((each) => each === place).length <= 2,
             `too many: ${kind} of ${place}`,
           );
@@ -274,7 +296,7 @@ export class CallJob {
 
   private published(): Published[] {
     return linesIn(join(this.home, 'published')).flatMap((line) => {
-      // A record that a kill has cut was never posted.
+      // A record truncated by a kill belongs to a reply that was never posted.
       if (!line.endsWith('\t')) return [];
       const { text, ...rest } = JSON.parse(line) as Omit<Published, 'reply'> & { text: string };
       const opened = parseSealedReply(text);
@@ -283,7 +305,7 @@ export class CallJob {
     });
   }
 
-  /** What the journal says, as the next life would read it. */
+  /** Recovers the state from the journal, as a restarted replier would. */
   private async recovered(): Promise<CallTable> {
     const path = join(this.home, 'shared', layout.callJournal(this.epoch, REPLIER));
     const journal = new Journal(new DirectoryJournalFiles(path));
@@ -313,7 +335,10 @@ export class CallJob {
   }
 }
 
-/** One work takes effect at most once, as its outcome says, and has one reply. */
+/**
+ * Checks that a call took effect at most once, consistently with its outcome, and has at most one
+ * distinct reply.
+ */
 const checkWork = (
   { effect, steps }: Work,
   digest: string,
@@ -333,7 +358,8 @@ const checkWork = (
       assert.equal(outcome.body.status, STATUS.OK, what);
       assert.equal(effects, whole, `replied, ${effects} effects of ${what}`);
     } else if (outcome.kind === 'refused') assert.equal(effects, 0, `refused ${what}`);
-    // The journal is there: only an act outside, or a session lost with one, can be in doubt.
+    // Because the journal survives, the outcome can be unknown only for an `outside` effect, or a
+    // session lost during one.
     else if (isKept) assert(effect === 'outside', `${what} ends unknown: ${outcome.text}`);
   }
   assert(bodies.size <= 1, `two bodies of ${what}`);

@@ -1,4 +1,7 @@
-/** What measured calls ask for: `bench.echo` has no effect, `bench.add` one in the journal. */
+/**
+ * The procedures used by the call benchmarks. `bench.echo` has no side effects, and `bench.add`
+ * records its effect in the journal.
+ */
 import { defineProcedure } from 'flockstep';
 
 const NUMBER = {

@@ -1,10 +1,11 @@
 /**
- * Runs a command line of flockstep inside the test's process, which saves the start of Node and the
- * loading of the program.
+ * Runs a flockstep command inside the test process, which avoids the cost of starting Node and
+ * loading the program.
  *
- * A command has the process's working directory and environment until it ends, and later calls wait
- * for it. Start a real process (`flockstep` in process/cli-helpers.ts) for a command that runs in the
- * background, reads standard input, gets a signal, changes its user or needs a preloaded library.
+ * Each command takes over the process's working directory and environment, so commands run one at a
+ * time. Use a real process (`flockstep` in process/cli-helpers.ts) for a command that runs in the
+ * background, reads standard input, receives a signal, changes its user or needs a preloaded
+ * library.
  */
 import { Writable } from 'node:stream';
 import { cleanEnvironment, type Ended } from './processes.ts';
@@ -13,7 +14,7 @@ export interface CommandOptions {
   readonly cwd?: string;
   /** Added to the test's environment. Undefined removes a variable. */
   readonly environment?: Readonly<NodeJS.ProcessEnv>;
-  /** Makes both streams terminals of this width. */
+  /** Makes standard output and error appear to be terminals of this width. */
   readonly columns?: number;
 }
 
@@ -21,7 +22,7 @@ const recorder = (columns: number | undefined) => {
   const chunks: Buffer[] = [];
   const stream = new Writable({
     write: (chunk: Buffer, _encoding, done) => {
-      // The writer may reuse its buffer.
+      // Copy the chunk, because the writer may reuse its buffer.
       chunks.push(Buffer.from(chunk));
       done();
     },

@@ -18,17 +18,20 @@ export interface Step {
   /** The line of the page at which the step begins. */
   readonly line: number;
   readonly terminal: string;
-  /** What the reader types; '' if the step only shows more output of a running command. */
+  /** The text to type, or '' if the step only shows more output from a running command. */
   typed: string;
   readonly shown: string[];
   keepsRunning: boolean;
 }
 
-/** Applied to each line of the page and of the terminal alike. */
+/** Replaces text that varies between runs, in both the expected and the actual output. */
 export type Mask = readonly [varying: RegExp, replacement: string];
 
 export interface PageOptions {
-  /** The reader's directory, with the files that the page takes for granted. Its `bin` is in PATH. */
+  /**
+   * The working directory, with any files that the page assumes to exist. Its `bin` subdirectory is
+   * added to PATH.
+   */
   readonly directory?: string;
   readonly masks?: readonly Mask[];
   /** A line that commands print only on a slow machine. It is not compared. */
@@ -36,7 +39,7 @@ export interface PageOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** What the pages call the reader's host and directory. */
+/** The example host name and directory used in the manual. */
 const HOST = 'node1';
 const DIRECTORY = '/shared/job';
 
@@ -53,7 +56,10 @@ const MASKS: readonly Mask[] = [
 const BLOCK = /^```console(.*)\n([\s\S]*?)^```/gm;
 const BLOCK_OPTION = /^(running|untested|terminal=\d)$/;
 
-/** Whether the shell would ask for another line after these. */
+/**
+ * Returns whether the shell needs another line to complete the command, after a backslash or inside
+ * a here-document.
+ */
 const isIncomplete = (typed: string): boolean => {
   const end = /<<\s*'?([A-Z]+)/.exec(typed)?.[1];
   return end === undefined ? typed.endsWith('\\\n') : !typed.endsWith(`\n${end}\n`);
@@ -88,8 +94,9 @@ export const stepsOf = (page: string): Step[] =>
 type Same = (shown: string, seen: string) => boolean;
 
 /**
- * How many lines of the screen the step accounts for; 'differs' if no further output can make the two
- * agree. The last line of a running command may be its progress line, which is not finished.
+ * Compares the screen with the step's expected output. Returns the number of lines matched, 'open'
+ * if more output is needed, or 'differs' if no further output can produce a match. A running
+ * command's last line may be an unterminated progress line.
  */
 const verdictOf = (step: Step, screen: Screen, same: Same): number | 'differs' | 'open' => {
   const { shown, keepsRunning } = step;
@@ -100,19 +107,23 @@ const verdictOf = (step: Step, screen: Screen, same: Same): number | 'differs' |
       ? shown.length
       : 'differs';
   if (!keepsRunning) return 'open';
-  // Any other unfinished line still awaits its newline.
+  // Compare an unterminated line only if it is a progress line. Any other line is still being
+  // written.
   const progress = screen.unfinished.startsWith('[') ? [screen.unfinished] : [];
   if (agrees([...screen.lines, ...progress])) return Math.min(shown.length, screen.lines.length);
   return screen.lines.length < shown.length ? 'open' : 'differs';
 };
 
-/** Lines of a running command are consumed by their number, so all of those stay. */
+/**
+ * Removes optional lines once the command has ended. While it runs, lines are consumed by count, so
+ * none may be removed.
+ */
 const without = (optional: RegExp | undefined, screen: Screen): Screen =>
   screen.hasEnded
     ? { ...screen, lines: screen.lines.filter((line) => optional?.test(line) !== true) }
     : screen;
 
-/** Returns the difference, if there is one. */
+/** Runs one step, and returns a description of any mismatch. */
 const play = async (
   step: Step,
   shell: Shell,
@@ -123,7 +134,7 @@ const play = async (
   const verdict = (): ReturnType<typeof verdictOf> =>
     verdictOf(step, without(optional, shell.screen()), same);
   let last = verdict();
-  // A step that runs out of time is reported below, with its screen.
+  // A timeout is reported below, together with the screen's contents.
   await waitUntil(() => (last = verdict()) !== 'open', 'the output').catch(() => {});
   if (typeof last === 'number') {
     shell.consume(shell.screen().hasEnded && !step.keepsRunning ? Infinity : last);
@@ -179,7 +190,10 @@ export const differencesOf = async (
   return differences;
 };
 
-/** `page` is a path in the repository. Returns the reader's directory. */
+/**
+ * Runs the page at the repository path `page`, and fails on any mismatch. Returns the working
+ * directory.
+ */
 export const runConsolePage = async (
   context: TestContext,
   page: string,

@@ -1,4 +1,4 @@
-/** The tables of processor time with which the runner ends. */
+/** Builds the CPU time tables that the test runner prints at the end. */
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { amount } from './long.ts';
@@ -17,11 +17,16 @@ const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b
 const secondsIn = (line: string, fields: readonly number[]): number =>
   sum(fields.map((field) => Number(line.split(/\s+/)[field]))) / TICKS_PER_SECOND;
 
-/** Of the descendants that have ended and were waited for (proc(5): cutime, cstime). */
+/**
+ * Returns the CPU time of descendants that have exited and been reaped (proc(5): cutime, cstime).
+ */
 export const descendantSeconds = (): number =>
   secondsIn(readFileSync('/proc/self/stat', 'utf8').split(') ')[1] ?? '', [13, 14]);
 
-/** Of all processes, so also of daemons and orphans (proc(5): user, nice, system, irq, softirq). */
+/**
+ * Returns the CPU time of the whole machine, which includes daemons and orphans (proc(5): user,
+ * nice, system, irq, softirq).
+ */
 export const machineSeconds = (): number =>
   secondsIn(readFileSync('/proc/stat', 'utf8'), [1, 2, 3, 6, 7]);
 

@@ -3,7 +3,10 @@ import { CrashExaminer, type DiagnosedCrash } from '../../src/host/fuzzing/crash
 import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
 import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';
 
-/** `directory` is an empty local directory, in which the report stays. */
+/**
+ * Diagnoses the crash on one input. `directory` must be an empty local directory; the report is
+ * left there.
+ */
 export const examine = async (
   build: CoverageBuild,
   inputPath: string,

@@ -13,7 +13,7 @@ export const flippedAt = (good: Buffer, ...offsets: number[]): Buffer => {
 
 export const flipped: Damage = (good) => flippedAt(good, Math.floor(good.length / 2));
 
-/** None of these leaves a whole sealed record. */
+/** Each of these makes a record fail its integrity check. */
 export const BROKEN: Readonly<Record<string, Damage>> = {
   truncated,
   'a flipped byte': flipped,

@@ -1,4 +1,4 @@
-/** Preloaded into a master, kills it when it is about to publish its reply to a user's request. */
+/** A preload that kills a master just before it publishes its reply to a user's request. */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 

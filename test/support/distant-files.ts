@@ -1,11 +1,13 @@
 /**
- * `node --import=file://…/distant-files.js` imitates a file server: no mount has a local type. At the
- * exit, the file `blocking` in the working directory lists each blocking call below that directory.
+ * `node --import=file://…/distant-files.js` simulates a file server by making every mount appear
+ * remote. On exit, it writes the file `blocking` in the working directory, listing every blocking
+ * file call below that directory.
  *
- * With LOCAL_MOUNTS set, the mounts keep their types, as with tiered storage behind a local disk.
+ * If LOCAL_MOUNTS is set, mounts keep their real types. This simulates tiered storage behind a
+ * local disk.
  *
- * A file whose name begins with "offline" is on tape. A read of it makes `awaited`, and returns
- * only once `recalled` exists.
+ * A file whose name starts with "offline" behaves as if it were on tape: reading it creates the
+ * file `awaited`, and blocks until the file `recalled` exists.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -21,7 +21,7 @@ export const drive = (
   return JSON.parse(result.stdout) as DriverAnswer[];
 };
 
-/** The value of an answer that must be a success. */
+/** Returns the answer's value, or throws if the call failed. */
 export const valueOf = (answer: DriverAnswer | undefined): unknown => {
   if (answer?.ok) return answer.value;
   throw new Error(`the call failed: ${answer?.message ?? 'no answer'}`);

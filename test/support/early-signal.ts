@@ -1,6 +1,7 @@
 /**
- * Preloaded into every Node process of a test (`--import`): the process gets SIGUSR1 before the first line
- * of its program, and appends to the file `early-signal.log` of the working directory what came of it.
+ * A preload (`--import`) for every Node process in a test. It sends the process SIGUSR1 before its
+ * program starts, and logs whether the debugger opened to `early-signal.log` in the working
+ * directory.
  */
 import { appendFileSync } from 'node:fs';
 import { url } from 'node:inspector';

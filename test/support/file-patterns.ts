@@ -1,7 +1,8 @@
 /**
- * Preloaded into each test file (test/run.mjs). Node's runner takes one list of name patterns for all
- * files, and reads it only from the command line. So a file that has patterns of its own starts itself
- * again with them, and the second process reports to the runner.
+ * Preloaded into each test file by test/run.mjs, to support per-file test name patterns. Node's
+ * runner accepts only one list of patterns for all files, and only on the command line. A file with
+ * its own patterns therefore reruns itself with them in a child process, which reports to the
+ * runner.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
- * Runs command lines in turn, and writes for each the flags whose values it read to a file:
- * node flags-read.js FILE LINE…
+ * Runs each command line in turn, and records in FILE which flags it read. Usage: node
+ * flags-read.js FILE LINE…
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -13,7 +13,8 @@ const flagsReadBy = async (line: string): Promise<(string | symbol)[]> => {
   const read = new Set<string | symbol>();
   let copied = 0;
   const values = new Proxy(result.parsed.values, {
-    // A spread lists the keys and then gets each value, which is no use of it.
+    // An object spread lists the keys and then reads every value. Those reads do not count as using
+    // the flags.
     ownKeys: (target) => {
       copied = Reflect.ownKeys(target).length;
       return Reflect.ownKeys(target);

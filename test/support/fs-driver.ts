@@ -1,7 +1,7 @@
 /**
- * Carries out calls of the fs layer in a process of its own, so that a test can let that process run
- * under the fault shim or in a full file system. Reads a JSON list of calls from its first argument,
- * writes a JSON list of answers.
+ * Runs calls to flockstep's file system layer in a separate process, so that a test can inject
+ * faults into it or give it a full file system. Takes a JSON array of calls as its first argument,
+ * and prints a JSON array of answers.
  */
 import { isFlockstepError, messageOf } from '../../src/base/errors/errors.ts';
 import { RealDirectory } from '../../src/host/fs/directory.ts';

@@ -1,6 +1,6 @@
 /**
- * One of two racing processes: publishes its own id under each number and reports, for each, whose
- * bytes it was told stand there.
+ * One of two processes that race to create the same numbered files, each writing its own ID. For
+ * every file, it reports which process won according to `createOnceAt`.
  */
 import { createOnceAt } from '../../src/host/fs/publish.ts';
 

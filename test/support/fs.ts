@@ -1,4 +1,4 @@
-/** Files and directories of tests. */
+/** File and directory helpers for tests. */
 import { createHash } from 'node:crypto';
 import { mkdtempSync, realpathSync, existsSync, readdirSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,7 +9,10 @@ import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 import { probeCapabilities, type ProbeOptions } from '../../src/host/fs/mount/probes.ts';
 import { removeTree } from './remove-tree.ts';
 
-/** Removed after the test, whatever happened, unless FLOCKSTEP_TEST_KEEP is 1. */
+/**
+ * Creates a directory that is removed after the test, even on failure, unless FLOCKSTEP_TEST_KEEP
+ * is 1.
+ */
 export const temporaryDirectory = (test: TestContext, parent = tmpdir()): string => {
   const path = mkdtempSync(join(realpathSync(parent), 'flockstep-tmp-'));
   test.after(() => {
@@ -19,7 +22,7 @@ export const temporaryDirectory = (test: TestContext, parent = tmpdir()): string
   return path;
 };
 
-/** The whole lines of a file that may not exist yet. */
+/** Returns a file's complete lines, or an empty array if it does not exist yet. */
 export const linesIn = (path: string): string[] =>
   existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
 
@@ -29,7 +32,10 @@ export const namesIn = (path: string): string[] => (existsSync(path) ? readdirSy
 export const sha256 = (bytes: Uint8Array | string): string =>
   createHash('sha256').update(bytes).digest('hex');
 
-/** As a master does it: its lock process is the other one that tries the lock. */
+/**
+ * Probes the file system as a master does, with a helper process as the second contender for the
+ * lock.
+ */
 export const probe = async (options: Omit<ProbeOptions, 'locks'>): Promise<void> => {
   const locks = new LockProcess({ root: options.stateRoot, callTimeoutMs: 30_000 });
   try {
@@ -39,7 +45,10 @@ export const probe = async (options: Omit<ProbeOptions, 'locks'>): Promise<void>
   }
 };
 
-/** A predicate for assert.throws and assert.rejects: our error, that code, a text that matches. */
+/**
+ * Returns a predicate for assert.throws and assert.rejects that accepts a flockstep error with the
+ * given code and a matching message.
+ */
 export const failsWith =
   (code: ErrorCode, text: RegExp) =>
   (error: unknown): boolean =>
@@ -47,7 +56,10 @@ export const failsWith =
 
 export const bytesOf = (text: string): Uint8Array => Buffer.from(text);
 
-/** A register line: `text` padded with spaces to the capacity, the newline last. */
+/**
+ * Builds one line of a register (a master's state file): `text`, padded with spaces to `capacity`
+ * bytes and ending in a newline.
+ */
 export const lineOf = (text: string, capacity: number): Uint8Array => {
   const line = Buffer.alloc(capacity, 0x20);
   line.write(text);

@@ -59,10 +59,13 @@ const TEMPORARY = new RegExp(
   'g',
 );
 
-/** A fixture's id, such as 000…01 or efef…ef, starts with a repeated pair and is not masked. */
+/**
+ * Matches random hexadecimal IDs. Fixed test IDs such as 000…01 or efef…ef start with a repeated
+ * pair of digits, and are not masked.
+ */
 const ID = /\b(?!(..)\1{3})(?:[0-9a-f]{4}){3,}\b/g;
 
-/** Also writes a long repetition as its unit and count: `ef{32}`. */
+/** Masks temporary directories and IDs, and abbreviates long repetitions, as in `ef{32}`. */
 const mask = (text: string): string =>
   text
     .replaceAll(TEMPORARY, '<tmp>')
@@ -70,8 +73,9 @@ const mask = (text: string): string =>
     .replaceAll(/(\w\w??)\1{15,}/g, (run, unit: string) => `${unit}{${run.length / unit.length}}`);
 
 /**
- * Masks the durations, pids and host name in the output of a real process. `golden` does not do this
- * by itself, because in the text of a fixture or a simulation these values are part of the result.
+ * Masks durations, PIDs and the host name in a real process's output. `golden` does not do this
+ * automatically, because with fixtures and simulations these values are part of the expected
+ * result.
  */
 export const maskRun = (text: string): string =>
   text
@@ -79,9 +83,12 @@ export const maskRun = (text: string): string =>
     .replaceAll(/\bpid \d+/g, 'pid <pid>')
     .replaceAll(new RegExp(`\\b(on|host) ${literal(hostname())}(?![\\w-])`, 'g'), '$1 <host>');
 
-/** Expects `text`, with temporary directories and ids masked, as the test's next entry. */
+/**
+ * Records `text` for comparison with the test's next golden entry, with temporary directories and
+ * IDs masked.
+ */
 export const golden = (test: TestContext, text: string | null | undefined): void => {
-  // Many checks return an empty text for "accepted". An update must not record that as a refusal.
+  // Many validators return '' on success. --update-golden must not record that as an error message.
   assert.ok(typeof text === 'string' && text !== '', 'a message is expected');
   const title = visible(withoutTags(test.fullName));
   seen.set(title, [...(seen.get(title) ?? []), format(mask(text))]);
@@ -97,7 +104,9 @@ export const goldenError =
     return true;
   };
 
-/** A run that was filtered has not reached every section, so it drops none. */
+/**
+ * Rewrites the golden file. Unused sections are dropped unless a filter has excluded some tests.
+ */
 const update = (): void => {
   const isFiltered = process.execArgv.some((option) => /^--test-(\w+-pattern|only)/.test(option));
   const sections = isFiltered ? new Map([...stored, ...seen]) : seen;
@@ -122,7 +131,7 @@ const compare = (): void => {
   process.exitCode = 1;
 };
 
-// This runs at exit: an `after` hook that throws would skip the test's own cleanup.
+// Compare at exit, because an `after` hook that throws would skip the test's own cleanup.
 process.on('exit', (status) => {
   if (seen.size === 0 || status !== 0) return;
   if (isUpdate) update();

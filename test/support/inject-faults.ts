@@ -1,4 +1,7 @@
-/** `node --import=file://…/inject-faults.js?POINT,POINT` runs a program with these fault points on. */
+/**
+ * `node --import=file://…/inject-faults.js?POINT,POINT` runs a program with the given fault points
+ * enabled. These are deliberate bugs for tests to detect (see base/errors/fault-points.ts).
+ */
 // oxlint-disable-next-line import/no-unassigned-import -- it only patches spawn
 import './inherit-preloads.ts';
 

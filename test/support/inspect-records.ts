@@ -1,4 +1,4 @@
-/** Records for tests of `inspect`: whole ones, made as their writers make them. */
+/** Builds valid records for the `inspect` tests, in the same way as the production code. */
 import { signEnvelope } from '../../src/coordinator/rpc/rules/authentication.ts';
 import {
   PROGRAM,
@@ -112,7 +112,10 @@ const frameOf = (sequence: number, calls: object[] | null = null): FrameBody => 
   calls,
 });
 
-/** A register whose two lines hold frames of these sequence numbers. */
+/**
+ * Builds a register (a master's state file) whose two lines hold state snapshots, or frames, with
+ * the given sequence numbers.
+ */
 export const registerOf = (first: number, second: number, calls: object[] | null = null): Buffer =>
   Buffer.concat([
     encodeLine(frameOf(first), 4096) as Uint8Array,

@@ -1,6 +1,7 @@
 /**
- * `node --import=file://…/item-calls.js` writes the file `calls` in the working directory at the exit. It
- * has a line for each file call of the process: `pooled` or `blocking`, the function, and its path.
+ * `node --import=file://…/item-calls.js` logs the process's file calls. On exit, it writes them to
+ * `calls` in the working directory, one per line: `pooled` or `blocking`, the function and the
+ * path.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

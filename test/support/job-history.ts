@@ -1,7 +1,8 @@
 /**
- * A job in memory whose real ledger goes through a random history: runs with other inputs, reruns,
- * failures, cancellations, new roots and masters that die at any call. Every transaction is also kept
- * aside, so that a replay needs neither snapshots nor files of endings.
+ * Drives a real ledger through a random history on an in-memory file system: runs with different
+ * inputs, reruns, failures, cancellations, changes of root, and masters that die at any operation.
+ * Every transaction is also replayed into a reference state, which depends on neither snapshots nor
+ * the stored completion records (`endings`).
  */
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
@@ -35,7 +36,10 @@ const SHARDS = 2;
 const INPUTS = 14;
 const DIGEST = 'c'.repeat(64);
 
-/** Values, files that share names across two directories, and watched files. */
+/**
+ * Creates an input. Depending on `index`, it is a value, a file whose name occurs in two
+ * directories, or a watched file.
+ */
 const inputOf = (index: number, version: number): NewItem => {
   const place = { name: '#', value: `${1 + (index % 9)}` };
   const keyOf = (text: string): string => contentDigest(Buffer.from(text));
@@ -57,7 +61,10 @@ const inputOf = (index: number, version: number): NewItem => {
 
 export class JobHistory {
   readonly world: World;
-  /** The ledger as a replay of all transactions gives it, and the endings by item and token. */
+  /**
+   * The reference state from replaying all transactions. `endings` holds the completion records,
+   * keyed by item and token.
+   */
   readonly states = Array.from({ length: SHARDS }, (_, shard) =>
     emptyShard(EPOCH, shard, SHARDS, ORIGIN),
   );
@@ -97,7 +104,10 @@ export class JobHistory {
     this.write(layout.job(EPOCH), sealRecord({ schema: JOB.schema, ...about, ...job }));
   }
 
-  /** `root` is a real directory of this user. */
+  /**
+   * Returns the interfaces through which readers access the in-memory job. `root` must be a real
+   * directory owned by the current user.
+   */
   ports(root = '.'): JobPorts {
     const ports = this.world.ports();
     const readFresh = (path: string): Uint8Array | null => {
@@ -124,7 +134,7 @@ export class JobHistory {
     };
   }
 
-  /** None of its masters is alive. */
+  /** Opens the job for reading, as if none of its masters were alive. */
   async reader(root: string): Promise<JobReader> {
     const job = await findJobOver(this.ports(root));
     assert.ok(job !== null);
@@ -135,13 +145,13 @@ export class JobHistory {
     return Math.floor(this.world.random() * count);
   }
 
-  /** Kills the master. A call that it has begun may still take effect. */
+  /** Kills the master. A file operation that it has already started may still take effect. */
   async kill(): Promise<void> {
     this.life.dead = true;
     for (let turns = 0; turns < 8; turns++) await turn();
   }
 
-  /** A new root takes over, or begins a new run. */
+  /** Replaces the root master. The new one either continues the run or starts a new run. */
   async takeOver(isNewRun: boolean): Promise<void> {
     await this.kill();
     const view = ++this.view;
@@ -174,14 +184,15 @@ export class JobHistory {
     const inputs = this.versions.map((version, index) => inputOf(index, version));
     const named = inputs.filter(() => this.world.chance(0.8));
     await this.ledger.add(this.ledger.selector.noteKept(named));
-    // Otherwise a later step writes them, so that readers see the selection without them first.
+    // Sometimes leave reselecting the unchanged items to a later step, so that readers first see
+    // the selection without them.
     if (this.world.chance(0.5)) await this.ledger.selector.kept.write();
   }
 
   async step(): Promise<void> {
     const { world } = this;
     if (world.chance(0.08)) {
-      // The master dies somewhere within this work.
+      // Kill the master at a random point during this work.
       void this.work();
       for (let turns = this.below(30); turns > 0; turns--) await turn();
       await this.takeOver(world.chance(0.6));
@@ -241,7 +252,7 @@ export class JobHistory {
     return this.world.chance(0.1) || ledger.finishCommit(lease);
   }
 
-  /** Removes, cuts or changes some derived files. */
+  /** Randomly removes, truncates or corrupts the cache files in `derived`. */
   damageDerived(): void {
     for (const [path, { bytes }] of this.world.files) {
       const choice = path.includes('/derived/') ? this.below(4) : -1;

@@ -1,8 +1,9 @@
 /**
- * Starts the programs of docs/examples/kmeans, and says what they must print.
+ * Builds the commands that start the programs in docs/examples/kmeans, and computes their expected
+ * output.
  *
- * A wrong round in the middle can still lead to the right centres, so every round is compared. The
- * coordinates are integers, whose sums are exact in any order.
+ * An incorrect intermediate round can still lead to the right centres, so every round is compared.
+ * The coordinates are integers, so their sums are exact in any order.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +14,7 @@ export type Language = (typeof LANGUAGES)[number];
 export const MEMBERS = 3;
 const CENTRES = 4;
 const ROUND_AFTER_DEATH = 4;
-/** In a guest kernel on a busy machine, a member may need more than a minute to start. */
+/** In a virtual machine on a busy host, a member may need more than a minute to start. */
 export const LONG_TIMEOUTS = ['FLOCKSTEP_JOIN_TIMEOUT=600', 'FLOCKSTEP_CLUSTER_TIMEOUT=240'];
 
 export interface Death {
@@ -24,7 +25,10 @@ export interface Death {
   readonly isNoticedFirst: boolean;
 }
 
-/** Both preludes wait until all members have ended a round. Then each victim kills its agent and itself. */
+/**
+ * A prelude is code that runs before the example program. This one and its Python equivalent wait
+ * until all members have finished a round. Then each member in `ranks` kills its agent and itself.
+ */
 const NODE_PRELUDE = `
 import { subscribe } from 'node:diagnostics_channel';
 import { readdirSync, writeFileSync } from 'node:fs';
@@ -73,7 +77,10 @@ del sys.argv[0]
 runpy.run_path(sys.argv[0], run_name="__main__")
 `;
 
-/** With these preludes, a round waits while the file `said` has as many rounds as the file `limit` says. */
+/**
+ * These preludes let a test pause the program: the next round waits while the number of rounds
+ * logged in the file `said` has reached the number in the file `limit`.
+ */
 const NODE_PACE = `
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -110,7 +117,10 @@ export const writePreludes = (project: string): void => {
   writeFileSync(join(project, 'paced.py'), PYTHON_PACE);
 };
 
-/** `project` has the examples, the preludes, points.txt, the installed package and `venv`. */
+/**
+ * The command that starts one member. The directory `project` must contain the examples, the
+ * preludes, points.txt, the installed package and `venv`.
+ */
 export const commandOf = (project: string, language: Language, how?: Death | 'paced'): string[] => {
   const stem = how === 'paced' ? how : 'dying';
   const own = (name: string): string => join(project, name);
@@ -132,7 +142,10 @@ const meanOf = (points: readonly Point[]): Point => [
   points.reduce((sum, [, y]) => sum + y, 0) / points.length,
 ];
 
-/** Lloyd's algorithm in one process. Returns how far the centres move in each round, and their end. */
+/**
+ * Lloyd's algorithm in one process. Returns how far the centres move in each round, and their final
+ * positions.
+ */
 const sequential = (points: readonly Point[]): { moves: number[]; centres: Point[] } => {
   let centres = points.slice(0, CENTRES);
   const moves: number[] = [];
@@ -151,11 +164,17 @@ const sequential = (points: readonly Point[]): { moves: number[]; centres: Point
   return { moves, centres };
 };
 
-/** A member that ends after rank 0 has left is rank 0 then, and prints the centres again. */
+/**
+ * Removes duplicate lines. A member that finishes after rank 0 has left becomes rank 0, and prints
+ * the centres again.
+ */
 export const withoutRepeats = (output: string): string =>
   [...new Set(output.split('\n'))].join('\n');
 
-/** What all members print together for the text of points.txt. `left` is the size after the death. */
+/**
+ * The expected combined output of all members, given the text of points.txt. `left` is the group
+ * size after members have been killed.
+ */
 export const expectedOutput = (text: string, size: number, left = size): string => {
   const points = [...text.matchAll(/(\d+) (\d+)/g)].map(([, x, y]): Point => [
     Number(x),

@@ -1,4 +1,7 @@
-/** A random history of a ledger, whose masters write frequent snapshots and deltas, and die at any file. */
+/**
+ * Generates a random ledger history. Its masters frequently write snapshots and deltas (summaries
+ * of a range of transactions), and can die after creating any file.
+ */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import type { Ledger } from '../../src/runner/ledger/ledger.ts';
@@ -42,7 +45,10 @@ export class History {
     return Math.floor(this.world.random() * count);
   }
 
-  /** Rows of values, and files that share their names, their contents or neither. */
+  /**
+   * Returns a row of values or a file. Some files share a name, some share their content, and some
+   * share neither.
+   */
   someInput(index = this.below(INPUTS)): NewItem {
     const place = { name: '#', value: `${index + 1}` };
     const common = { bytes: index, parent: null, adopted: false, isNamed: true };
@@ -60,7 +66,7 @@ export class History {
     return { item: hash('sha256', `row ${index}`), ...common, ...rank, ...row };
   }
 
-  /** Resolves to the ledger of the run's master, or to null if it has died. */
+  /** Simulates one run. Resolves to the master's ledger, or to null if the master died. */
   async run(steps: number): Promise<Ledger | null> {
     const { world } = this;
     const life: Life = { dead: false };
@@ -105,7 +111,9 @@ export class History {
     return world.ledger({ incarnation: incarnationOf(view), ...job, ...run, ...files }, life);
   }
 
-  /** Names most of the finished items again, as a scan does, while other work goes on. */
+  /**
+   * Selects most of the finished items again, as an input scan does, while other work continues.
+   */
   async #list(ledger: Ledger): Promise<void> {
     const { selector } = ledger;
     const size = 1 + this.below(3);

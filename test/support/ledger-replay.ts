@@ -1,6 +1,7 @@
 /**
- * The state of a shard after every transaction that was ever linked, as plain objects in a Map. It
- * shares the transitions of one item with the product, but no table, index, snapshot or summary.
+ * A reference model of a shard, which replays every transaction ever written into plain objects in
+ * a Map. It reuses flockstep's state transitions for a single item, but none of its tables,
+ * indexes, snapshots or summaries.
  */
 import assert from 'node:assert/strict';
 import { doneState } from '../../src/runner/ledger/rules/item-table.ts';
@@ -13,17 +14,26 @@ import type { ItemState, Operation, OperationOf } from '../../src/base/records/i
 import type { Transaction } from '../../src/base/records/record-kinds.ts';
 
 export class Replay {
-  /** In the order of their last change. A done item keeps its input here. */
+  /**
+   * The items, ordered by their last change. Unlike the real ledger, this retains the input of a
+   * done item.
+   */
   readonly items = Object.assign(new Map<string, ItemState>(), { retained: () => this.retained() });
-  /** The result of each item under whose later leases no command can have started. */
+  /** Each item's last result, retained until a command may have started under a later lease. */
   private readonly results = new Map<string, ItemState>();
-  /** The results that new selections have restored, and those of them whose items had a later token. */
+  /**
+   * Counts the results that new selections have restored, and how many of these items had been
+   * leased again since their result.
+   */
   readonly restored = { results: 0, afterGrants: 0 };
   members: ReadonlySet<string> = new Set();
   number = 0;
   selection = 0;
   applied = 0;
-  /** The items that `keep` has selected, and the keys that it has listed. */
+  /**
+   * Counts the items that `keep` operations have selected, and the keys that they have listed as
+   * exceptions.
+   */
   readonly kept = { done: 0, failed: 0, shared: 0, except: 0 };
 
   get leased(): string[] {
@@ -50,7 +60,7 @@ export class Replay {
   }
 
   private begunBy(operation: Operation, draft: Draft): string[] {
-    // Each view of a history has one new master.
+    // In a generated history, each view consists of one new master, so it ends all leases.
     if (operation.kind === 'view') return this.leased;
     if (!('item' in operation) || draft.get(operation.item)?.phase !== 'leased') return [];
     return operation.kind === 'select' || 'unstarted' in operation ? [] : [operation.item];

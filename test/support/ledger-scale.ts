@@ -1,6 +1,6 @@
 /**
- * A ledger of many items, in one process on a real directory: what a done item costs in memory, in
- * bytes on disk and in inodes, and how long a start takes, beside reading as many bytes raw.
+ * Measures a large ledger, in one process on a real directory: the memory, disk space and inodes
+ * per done item, and the startup time compared with a raw read of the same number of bytes.
  */
 import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { createHash } from 'node:crypto';
@@ -63,7 +63,7 @@ const fill = async (ledger: Ledger, count: number): Promise<void> => {
   for (let from = 0; from < count; from += BATCH) {
     const size = Math.min(BATCH, count - from);
     await ledger.add(Array.from({ length: size }, (_, index) => itemOf(from + index)));
-    // As the main loop does, while there is work.
+    // A master's main loop also compacts the ledger while there is work.
     ledger.compact();
     for (let open = size; open > 0;) {
       const leases = await ledger.claim(open);
@@ -96,7 +96,7 @@ export interface ScaleFacts {
   readonly transactionsRead: number;
 }
 
-/** What a ledger of `items` done items costs. */
+/** Measures the resource usage of a ledger with `items` done items. */
 export const measureScale = async (items: number, parent = tmpdir()): Promise<ScaleFacts> => {
   const root = mkdtempSync(join(parent, 'flockstep-scale-'));
   try {

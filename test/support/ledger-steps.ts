@@ -1,10 +1,13 @@
-/** What must hold between two states of a shard of which one follows the other. */
+/** Checks the invariants that must hold between two successive states of a shard. */
 import type { ShardState } from '../../src/runner/ledger/rules/ledger.ts';
 import type { ItemState, ItemPhase } from '../../src/base/records/items/item.ts';
 
 const FINAL: ReadonlySet<ItemPhase> = new Set(['done', 'failed']);
 
-/** What of a state a later one is compared with: maps are changed in place, so it is a copy. */
+/**
+ * The parts of a shard's state that are compared with a later state. This is a copy, because the
+ * shard modifies its maps in place.
+ */
 export interface ShardImage {
   readonly number: number;
   readonly view: number;

@@ -1,6 +1,7 @@
 /**
- * A small shared directory in memory for tests of the ledger, deterministic from a seed, whose locks
- * may lie, whose replies may be lost, whose names may show late, and whose space may end.
+ * A small in-memory shared directory for ledger tests, deterministic for a given seed. It can
+ * inject faults: locks that do not exclude, lost replies, names that become visible late, and a
+ * full disk.
  */
 import { FlockstepError } from '../../src/base/errors/errors.ts';
 import { isNumberName } from '../../src/base/records/ids.ts';
@@ -15,10 +16,13 @@ import { Ledger } from '../../src/runner/ledger/ledger.ts';
 import type { LedgerOptions, LedgerPorts } from '../../src/runner/ledger/types.ts';
 
 export interface Faults {
-  /** Probabilities. */
+  /** All fields except `lateTurns` are probabilities. */
   lyingLock: number;
   lostReply: number;
-  /** A read or listing misses what was created in the last `lateTurns` operations. */
+  /**
+   * The probability that a read or listing misses a file created in the last `lateTurns`
+   * operations.
+   */
   late: number;
   lateTurns: number;
   failedReply: number;
@@ -27,7 +31,7 @@ export interface Faults {
 export const EPOCH = 'e'.repeat(64);
 export const ORIGIN = '0'.repeat(32);
 
-/** Nothing that a dead master has asked for ever returns. */
+/** Whether a simulated master has died. A dead master's file operations never return. */
 export interface Life {
   dead: boolean;
 }
@@ -52,7 +56,7 @@ export const seeded = (seed: number): (() => number) => {
 
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
-/** Time passes only when everybody sleeps. */
+/** A clock that advances only when all tasks are sleeping. */
 class VirtualClock implements Clock {
   #now = 0;
   readonly #sleepers: { at: number; resolve: () => void }[] = [];
@@ -95,23 +99,23 @@ export class World {
   readonly files = new Map<string, { bytes: Uint8Array; born: number }>();
   readonly directories = new Set<string>(['']);
   readonly holders = new Map<string, object>();
-  /** Names that were read before anybody could know that they exist. */
+  /** Paths that were read speculatively, before the reader had any evidence that they exist. */
   readonly guessed: string[] = [];
   readonly clock = new VirtualClock();
   faults: Faults;
-  /** Files that may still be created. */
+  /** The number of files that can still be created. */
   space = Infinity;
   operations = 0;
-  /** Directories that were renamed. */
+  /** The number of directories that were renamed. */
   retired = 0;
-  /** Told of every file that came into being. */
+  /** Called for every file that is created. */
   onLink: (path: string, bytes: Uint8Array) => void = () => undefined;
   readonly random: () => number;
 
   constructor(seed: number, faults: Partial<Faults> = {}) {
     this.random = seeded(seed);
     this.faults = { ...noFaults, ...faults };
-    // As whoever creates the job does.
+    // In a real job, the master that creates the job creates these directories.
     for (let shard = 0; shard < 16; shard++)
       this.#addDirectory(layout.segment(EPOCH, shard, segmentName(1, ORIGIN)));
   }
@@ -150,7 +154,7 @@ export class World {
     return [...directories, ...files].filter((name) => !name.includes('/')).sort();
   }
 
-  /** Renames a directory with all that is in it. */
+  /** Renames a directory together with its contents. */
   #retire(path: string, target: string): 'moved' | 'absent' | 'taken' {
     if (!this.directories.has(path)) return 'absent';
     if (this.directories.has(target)) return 'taken';
@@ -180,13 +184,16 @@ export class World {
     if (this.chance(this.faults.failedReply))
       throw new FlockstepError('E_STORE', `link ${path}: EIO`);
     if (existing !== undefined) return { outcome: 'exists', bytes: existing.bytes };
-    // The call succeeded, its answer did not come, and its repetition found the name taken.
+    // Simulates a lost reply: the link succeeded, but its retransmission found the name taken.
     return this.chance(this.faults.lostReply)
       ? { outcome: 'exists', bytes }
       : { outcome: 'created' };
   }
 
-  /** What one master has: `known` models that a name is never looked up before it can be known. */
+  /**
+   * The directory as one master sees it. `known` holds the names that the master has evidence of,
+   * so that speculative lookups can be recorded in `guessed`.
+   */
   directory(life: Life = { dead: false }): SharedDirectory {
     const unused = (): never => {
       throw new Error('the ledger does not use this');
@@ -301,7 +308,7 @@ export class World {
 
 export const incarnationOf = (index: number): string => (index + 1).toString(16).padStart(32, '0');
 
-/** Item ids spread over the shards as real digests do. */
+/** Returns item IDs that are spread over the shards like real digests. */
 export const itemOf = (index: number): string =>
   Math.imul(index + 1, 0x9e3779b1)
     .toString(16)
@@ -327,7 +334,7 @@ export const someResult = {
   stderr: { bytes: 0, sha256: '0'.repeat(64) },
 };
 
-/** What may run beside others; when nothing of it is left, what runs alone. */
+/** Claims items that can run concurrently or, if none are left, items that must run alone. */
 export const claimSome = async (ledger: Ledger, count: number): Promise<Lease[]> => {
   const leases = await ledger.claim(count);
   return leases.length > 0 ? leases : ledger.claim(count, 'alone');

@@ -1,6 +1,7 @@
 /**
- * Preloaded into a program (`--import`): the program fails if a timer is still set when its event loop
- * has nothing left to do. Such a timer does not keep this process alive, but it would go on in one that lives.
+ * When preloaded with `--import`, makes a program fail if a timer is still pending once its event
+ * loop has drained. Such a timer does not keep the process alive, but it would leak in a
+ * long-running process.
  */
 import { createHook } from 'node:async_hooks';
 

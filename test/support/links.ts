@@ -1,10 +1,13 @@
-/** Follows the relative links and pictures of Markdown pages, as a reader of those files would. */
+/** Finds and checks the relative links and images in Markdown pages. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize } from 'node:path';
 
 const withoutBlocks = (page: string): string => page.replaceAll(/^ *```[\s\S]*?^ *```/gm, '');
 
-/** GitHub's rule: lower case, no punctuation, hyphens for spaces, and a number for a repetition. */
+/**
+ * Derives anchors from headings as GitHub does: lower case, no punctuation, hyphens for spaces, and
+ * a numeric suffix for duplicates.
+ */
 const anchorsOf = (page: string): string[] =>
   [...withoutBlocks(page).matchAll(/^#+ (.*)/gm)]
     .map(({ 1: heading = '' }) =>
@@ -38,7 +41,10 @@ export interface Link {
   readonly works: boolean;
 }
 
-/** `files` are all that the reader has, as paths from `root`. */
+/**
+ * Returns the links in the pages among `files`, which are relative to `root`. A link works only if
+ * it leads to one of `files`, or to a directory that contains one.
+ */
 export const linksIn = (root: string, files: readonly string[]): Link[] => {
   const read = (path: string): string => readFileSync(join(root, path), 'utf8');
   const linkOf = (page: string, target: string): Link => {

@@ -1,8 +1,10 @@
 /**
- * Mail by listings alone, as a process outside a view has it: the same files as those of masters
- * (src/coordinator/rpc/mail.ts), found by looking at folders again and again instead of at registers.
+ * Transports RPC messages ("mail") for a process that is not a member of a view. It uses the same
+ * files as the masters do (src/coordinator/rpc/mail.ts), but finds them by polling directories
+ * instead of reading the masters' state files (registers).
  *
- * Not guaranteed: quickness, nor that a mount shows a new name soon (docs/internals/protocol.md).
+ * Delivery may be slow, and nothing guarantees that a mount shows a new name promptly
+ * (docs/internals/protocol.md).
  */
 import type { Clock } from '../../src/base/ports/clock.ts';
 import type {
@@ -33,7 +35,10 @@ export class ListingMail implements ReplierMail {
   private readonly context: ListingMailContext;
   private readonly folders: MailDirectories;
   private readonly noise: NoiseQuarantine;
-  /** By peer and stem of its refusal: the name of the call that waits for it. */
+  /**
+   * The name of each pending call, keyed by the peer and the file name stem that a refusal of the
+   * call would have.
+   */
   private readonly calls = new Map<string, string>();
 
   constructor(context: ListingMailContext) {
@@ -43,7 +48,7 @@ export class ListingMail implements ReplierMail {
     this.noise = new NoiseQuarantine(this.folders);
   }
 
-  /** Names in our mailboxes that were no mail, each counted once. */
+  /** The number of distinct files in our mailboxes that were not messages. */
   get noiseCount(): number {
     return this.noise.count;
   }
@@ -86,7 +91,7 @@ export class ListingMail implements ReplierMail {
     return clock.sleep(Math.min(pollMs, untilMs - clock.now()));
   }
 
-  /** Resolves when nothing is being set aside any more. */
+  /** Resolves when no stray file is still being quarantined. */
   settled(): Promise<void> {
     return this.noise.settled();
   }

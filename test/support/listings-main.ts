@@ -1,9 +1,10 @@
 /**
- * Many seeds of listings-run.ts in one plain process, which costs half of what it does under the test runner.
+ * Runs listings-run.ts with many seeds in a plain process, which takes half the time that it does
+ * under the test runner.
  *
  *   node dist/test/support/listings-main.js [--first 1] [--count 1000] [--until-failure]
  *
- * Exit status: 1 when some seed failed.
+ * Exits with status 1 if any seed fails.
  */
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/errors/errors.ts';

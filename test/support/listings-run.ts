@@ -1,24 +1,25 @@
 /**
- * Masters whose hosts list the input directory differently, drawn from one seed: names that one host never
- * shows or shows late, inputs that are added, removed and replaced meanwhile, a death, a slow master.
+ * Simulates masters whose hosts see different listings of the input directory. One seed determines
+ * the scenario: names that a host sees late or never, inputs that are added, removed or replaced
+ * during the run, a master that dies, and a slow master.
  */
 import assert from 'node:assert/strict';
 import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
 import { Listings, type Late } from './listings.ts';
 
-/** Few masters are quick to simulate, and meet as much. */
+/** Favours runs with few masters, which are faster to simulate and cover as many cases. */
 const SIZES = [2, 2, 2, 3, 3, 3, 4, 4, 5, 6, 7, 8];
-/** Few, so that some inputs have the same. */
+/** The list is short so that some inputs have the same content. */
 const CONTENTS = ['', '', 'a', 'b', 'c', 'd', 'e', 'f'];
 const STEPS = 8;
 const MET_MS_MAX = 60_000;
 const PAUSE_MS = 1_000;
 
 export interface ListingsTally {
-  /** Runs in which something failed, since it was removed. */
+  /** The number of runs in which an item failed because its input was removed. */
   failures: number;
   deaths: number;
-  /** Runs in which nothing changed, and all masters told one number. */
+  /** The number of runs in which no input changed and all masters reported the same input count. */
   quiet: number;
 }
 
@@ -43,7 +44,9 @@ export const runListings = (seed: number, tally: ListingsTally): Promise<void> =
     const isDeadly = random.chance(0.25);
     const isQuiet = random.chance(0.3);
     const lateMs = isDeadly ? 6_000 : 1_500;
-    /** Some clients see a change late or never, but not all of them. */
+    /**
+     * Chooses the clients that see a change late or never. At least one client sees it immediately.
+     */
     const drawLate = (): Late => {
       const late = new Map<number, number>();
       const seeing = random.below(clients);

@@ -1,6 +1,6 @@
 /**
- * A simulated world whose clients list the input directory differently: what its masters saw and opened is
- * witnessed, and the end of the run is judged by that.
+ * A simulation whose clients see different listings of the input directory. It records which files
+ * each master listed and opened, and checks the outcome of the run against those records.
  */
 import assert from 'node:assert/strict';
 import type { CorpusPort } from '../../src/base/ports/corpus.ts';
@@ -18,14 +18,14 @@ import {
 } from '../../src/testing/sim/index.ts';
 import { defaults, outcomeOf } from '../model/cluster.ts';
 
-/** Virtual time in which every run ends. */
+/** Every run must end within this much virtual time. */
 const ENDING_MS_MAX = 10 * 60_000;
 
 interface Change {
   readonly atMs: number;
-  /** When the last client sees it. */
+  /** The time at which the last client sees the change. */
   readonly seenByAllMs: number;
-  /** Null: removed. */
+  /** The digest of the new content, or null if the input was removed. */
   readonly content: string | null;
 }
 
@@ -39,12 +39,15 @@ export interface Lister {
   readonly master: SimulatedMaster;
   readonly events: MasterEvent[];
   readonly exit: Promise<MasterExit<MasterOutcome>>;
-  /** Names in its last look at the whole directory, or in its first look when there was none. */
+  /**
+   * The names in this master's last scan of the whole directory or, if it made no such scan, in its
+   * first scan.
+   */
   listed: readonly string[];
   hasLooked: boolean;
 }
 
-/** Until when a client does not see a change; Infinity: for good. */
+/** For each client, the time at which it sees a change. Infinity means never. */
 export type Late = ReadonlyMap<number, number>;
 
 const pathOf = (name: string): string => `${INPUT_ROOT}/${name}`;
@@ -73,7 +76,7 @@ export class Listings {
     this.note(name, { atMs: now, seenByAllMs, content: contentDigest(bytes) });
   }
 
-  /** By a client, so that the others may see it later. */
+  /** Removes an input through one client, so that the other clients may see the removal late. */
   remove(name: string, client = -1): void {
     const { files, now } = this.world;
     if (files.unlink(client, pathOf(name)))
@@ -105,7 +108,7 @@ export class Listings {
     return lister;
   }
 
-  /** Waits for the end of all masters, and throws what must not have come of them. */
+  /** Waits for all masters to exit, and throws if their results or outcomes are wrong. */
   async judge(): Promise<MasterOutcome[]> {
     const ends: MasterExit<MasterOutcome>[] = [];
     for (const { exit } of this.listers) void exit.then((end) => ends.push(end));
@@ -120,14 +123,15 @@ export class Listings {
     const outcomes = ends.filter(({ kind }) => kind !== 'killed').map(outcomeOf);
     const count = [...results.values()].reduce((sum, contents) => sum + contents.length, 0);
     for (const outcome of outcomes) assertTruth(outcome, required);
-    // A master that nobody answers at the end goes on alone, and may still find something.
+    // The counts can differ: a master whose peers stop responding at the end continues alone, and
+    // may find more inputs.
     const done = outcomes.map(({ summary }) => summary?.done ?? 0);
     assert.equal(Math.max(...done), count, 'what is done has a result');
     if (outcomes.length === length) assert.equal(Math.min(...done), count, 'all say the same');
     return outcomes;
   }
 
-  /** Contents of which each name has a result. */
+  /** Maps each input name to the content digests for which it has a result. */
   results(): Map<string, string[]> {
     const found = new Map<string, string[]>();
     const { files } = this.world;
@@ -144,7 +148,7 @@ export class Listings {
     return found;
   }
 
-  /** What each master that lived to the end told of the import. */
+  /** The counts of found and added inputs that each surviving master reported. */
   reported(): { found: number; added: number }[][] {
     return this.listers
       .filter(({ master }) => master.alive)
@@ -155,7 +159,9 @@ export class Listings {
       );
   }
 
-  /** Seen by a master that lived to the end, and never removed. */
+  /**
+   * The inputs that must have a result: they were listed by a surviving master, and never removed.
+   */
   private required(): Set<string> {
     const listed = this.listers
       .filter(({ master }) => master.alive)
@@ -169,7 +175,10 @@ export class Listings {
     return this.changes.get(name)?.some((change) => change.content === content) === true;
   }
 
-  /** An earlier content counts where its item was begun before the last one was seen there. */
+  /**
+   * Asserts that an input has a result for its final content. A result for earlier content is
+   * accepted if its item started before all clients could see the final content.
+   */
   private assertLast(name: string, contents: readonly string[]): void {
     assert.ok(contents.length > 0, `${name} was seen and stayed, and has no result`);
     const last = this.changes.get(name)?.at(-1);
@@ -188,7 +197,10 @@ export class Listings {
     this.changes.set(name, [...(this.changes.get(name) ?? []), change]);
   }
 
-  /** Its listing is read in the same moment in which a scan is asked for. */
+  /**
+   * Wraps `corpus` to record what the master lists and opens. The listing is captured at the moment
+   * when a scan is requested.
+   */
   private witnessed(corpus: CorpusPort, lister: Lister): CorpusPort {
     const { files } = this.world;
     const scan = corpus.scan.bind(corpus);

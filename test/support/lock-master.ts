@@ -1,15 +1,17 @@
 /**
- * A process with a lock process of its own, to be killed or watched as it ends.
+ * A process that starts its own lock process (the child that makes lock calls), so that a test can
+ * kill it or watch it exit.
  *
  *   node lock-master.js ROOT MODE
  *
- * hold   takes a.lock and waits for ever
- * stuck  takes a.lock, then tries b.lock (which is to hang) and waits
- * exit   tries b.lock (which is to hang), then calls process.exit
- * close  tries b.lock (which is to hang), then closes its lock port and has nothing more to do
- * idle   opens and closes a.lock and has nothing more to do
+ * The test makes attempts to lock b.lock hang. The modes are:
+ * - hold: acquires a.lock and waits forever
+ * - stuck: acquires a.lock, then tries b.lock and waits
+ * - exit: tries b.lock, then calls process.exit
+ * - close: tries b.lock, then closes its `LockProcess` and lets the event loop drain
+ * - idle: opens and closes a.lock, and lets the event loop drain
  *
- * Says `ready PID` with the pid of the lock process when it is there.
+ * Prints `ready PID`, with the PID of the lock process, once the setup is complete.
  */
 import { LockProcess } from '../../src/host/fs/locks/lock-process.ts';
 

@@ -1,11 +1,17 @@
-/** The long form of tests: `npm run test:all` sets FLOCKSTEP_TEST_LONG=1. */
+/**
+ * Whether tests run in their long, more thorough form. `npm run test:all` sets
+ * FLOCKSTEP_TEST_LONG=1.
+ */
 export const isLong = process.env['FLOCKSTEP_TEST_LONG'] === '1';
 
-/** How much of something a test takes: `variable` of the environment says it, or else the form. */
+/**
+ * A test size, such as a number of seeds: the environment variable `variable` if it is set, and
+ * otherwise `short` or `long`, depending on the form.
+ */
 export const amount = (variable: string, short: number, long: number): number =>
   Number(process.env[variable] ?? (isLong ? long : short));
 
-/** Further variants of a case that the short form has. */
+/** Additional variants of a test case, which run only in the long form. */
 export const inLongForm = <const T>(...variants: T[]): T[] => (isLong ? variants : []);
 
 /** The `skip` option of a test that has no short form. .ci/expected-skips.txt lists this reason. */

@@ -1,4 +1,7 @@
-/** Two mounts of one directory through the lying file system (src/testing/faults); none outlives its test. */
+/**
+ * Mounts one directory twice through the "lying" file system (src/testing/faults), which misbehaves
+ * on demand. The mounts are removed when their test ends.
+ */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -19,13 +22,16 @@ export const lyingMissing: string | false = lyingFileSystemMissing();
 export interface Pair {
   readonly a: LyingMount;
   readonly b: LyingMount;
-  /** What both show, as the machine itself sees it. */
+  /** The underlying directory that both mounts expose. */
   readonly backing: string;
-  /** Both at once. */
+  /** Changes the settings of both mounts. */
   readonly set: (settings: LyingSettings) => void;
 }
 
-/** Mounts for one suite: the program is built before its tests, removed after them. */
+/**
+ * Returns a function that creates pairs of mounts for one suite. The file system program is built
+ * before the suite's tests, and removed after them.
+ */
 export const pairsForSuite = (): ((
   test: TestContext,
   settings?: LyingSettings,
@@ -44,7 +50,7 @@ export const pairsForSuite = (): ((
     for (const path of [backing, ...points]) mkdirSync(path ?? '', { mode: 0o700 });
     const mounts: LyingMount[] = [];
     test.after(async () => {
-      // Nothing may be removed through a mount.
+      // Unmount first, so that no file is removed through a mount.
       for (const mount of mounts) await mount.unmount();
       rmSync(fixture, { recursive: true, force: true });
     });

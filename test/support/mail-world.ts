@@ -1,4 +1,8 @@
-/** Members of a made-up view, each with its register and mail, on whatever ports a test has. */
+/**
+ * Creates the members of a fake view, on the directory and clock that a test supplies. Each member
+ * has a register (the file in which it publishes its state) and mail (its transport for RPC
+ * messages).
+ */
 import { randomBytes } from 'node:crypto';
 import { RegisterMail, sendersByRank } from '../../src/coordinator/rpc/mail.ts';
 import { PeerRegister, Peers } from '../../src/coordinator/members/peers.ts';
@@ -23,7 +27,7 @@ export interface Member {
   readonly own: OwnRegister;
   readonly peers: Peers;
   readonly mail: RegisterMail;
-  /** Set to false: this master may not act any more. */
+  /** Set `mayAct` to false to simulate a master that is no longer allowed to act. */
   readonly state: { mayAct: boolean };
 }
 
@@ -36,7 +40,7 @@ export const frameState = (rank: number, incarnation: string): FrameState => ({
 
 export const incarnationOf = (rank: number): string => String(rank).padStart(32, '0');
 
-/** The register of one member; make those of all before their mail. */
+/** Creates one member's register. Create the registers of all members before opening their mail. */
 export const openRegister = (ports: MemberPorts, rank: number, capacity = 4096): OwnRegister => {
   const incarnation = incarnationOf(rank);
   const own = new OwnRegister({
@@ -82,12 +86,15 @@ export const openMember = async (
 
 export const randomSession = (): string => randomBytes(16).toString('hex');
 
-/** Between two looks. */
+/** The polling interval. */
 const LOOK_MS = 20;
-/** Each piece of mail syncs files: on a disk that others write to, many take minutes. */
+/**
+ * The timeout is long because every message syncs files, so many messages can take minutes on a
+ * busy disk.
+ */
 const ARRIVAL_MS = 300_000;
 
-/** Waits on the mail until `look` answers; throws after a long time. */
+/** Waits on the member's mail until `look` returns a value. Throws after `ARRIVAL_MS`. */
 export const onMail = async <T>(
   member: Pick<Member, 'mail'>,
   clock: Pick<Clock, 'now'>,
@@ -99,7 +106,7 @@ export const onMail = async <T>(
     const found = look();
     if (found !== null && found !== undefined && found !== false) return found;
     if (clock.now() >= deadlineMs) throw new Error(`not in time: ${what}`);
-    // What it looks for need be no news for this member.
+    // Limit the wait, because the condition can become true without any mail for this member.
     await member.mail.wait(Math.min(deadlineMs, clock.now() + LOOK_MS));
   }
 };

@@ -1,4 +1,4 @@
-/** Real mounts for tests, as root; none outlives its test. */
+/** Creates real mounts for tests, which requires root. Each mount is removed when its test ends. */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -31,14 +31,20 @@ const run = (program: string, words: readonly string[]): string => {
   return status === 0 ? '' : `${program}: ${stderr.trim() || `status ${status}`}`;
 };
 
-/** A file that holds an ext4 of 16 MiB with so many inodes. '' or why not. */
+/**
+ * Creates a 16 MiB ext4 image with the given number of inodes. Returns an error message, or '' on
+ * success.
+ */
 export const makeExt4 = (path: string, inodes: number): string =>
   run('truncate', ['-s', '16M', path]) || run('mkfs.ext4', ['-q', '-N', `${inodes}`, path]);
 
 export const remount = (point: string, options: string): string =>
   run('mount', ['-o', `remount,${options}`, point]);
 
-/** A directory whose mounts are gone before it is removed, so that nothing is removed through one. */
+/**
+ * A temporary directory for mount points. They are unmounted before it is removed, so that no file
+ * is deleted through a mount.
+ */
 export class MountFixture {
   readonly root: string;
   readonly #points: string[] = [];
@@ -48,7 +54,7 @@ export class MountFixture {
     test.after(() => this.#remove());
   }
 
-  /** '' or why this machine does not mount that. */
+  /** Mounts a file system at `name`. Returns an error message, or '' on success. */
   mount(name: string, words: readonly string[]): string {
     const point = this.#point(name);
     const why = run('mount', [...words, point]);
@@ -56,7 +62,7 @@ export class MountFixture {
     return why;
   }
 
-  /** One client of the directory `back`: a bindfs of its own. */
+  /** Mounts the directory `back` with bindfs. Each such mount acts as a separate client. */
   bindfs(back: string, name: string, words: readonly string[]): string {
     const point = this.#point(name);
     const why = run('bindfs', [...words, `${this.root}/${back}`, point]);
@@ -72,7 +78,8 @@ export class MountFixture {
   }
 
   #remove(): void {
-    // A mount in use goes from the tree at once, and for good when it no longer is.
+    // If a mount is busy, unmount it lazily: it is detached now, and released when no longer in
+    // use.
     const left = this.#points
       .toReversed()
       .map((point) => run('umount', [point]) && run('umount', ['-l', point]))
@@ -82,7 +89,7 @@ export class MountFixture {
   }
 }
 
-/** A tmpfs of its own for one test, or null (and the test is skipped) where none can be mounted. */
+/** Mounts a private tmpfs for one test. If that fails, skips the test and returns null. */
 export const mountSmall = (test: TestContext, options: string): string | null => {
   const fixture = new MountFixture(test);
   const why = fixture.mount('small', ['-t', 'tmpfs', '-o', `mode=700,${options}`, 'tmpfs']);

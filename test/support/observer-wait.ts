@@ -1,9 +1,9 @@
-/** Measures in virtual time how long an observer of a real job waits for masters that stand still. */
+/** Measures, in virtual time, how long a reader of a real job waits for stalled masters. */
 import { checkLiveness } from '../../src/jobs/reader/liveness.ts';
 import { openJob } from '../../src/jobs/reader/open.ts';
 import type { Clock } from '../../src/base/ports/clock.ts';
 
-/** Starts at 0 and advances only by its sleeps, which return at once. */
+/** A clock that starts at 0 and advances only through `sleep`, which returns immediately. */
 export const skippingClock = (): Clock => {
   let nowMs = 0;
   return {
@@ -15,7 +15,7 @@ export const skippingClock = (): Clock => {
   };
 };
 
-/** How long `status` watches the registers of a coordination directory. */
+/** How long `status` watches for heartbeats in a coordination directory. */
 export const statusWaitMs = async (dir: string): Promise<number> => {
   const { ports, view } = await openJob(dir, 'status');
   return (await checkLiveness({ ...ports, clock: skippingClock() }, view)).watchedMs;

@@ -1,6 +1,6 @@
 /**
- * Imitates, within this process, a file system without birth times, a job directory with another clock, and
- * a kill between two calls that change a file.
+ * Patches `node:fs` in this process to simulate a file system without birth times, a job directory
+ * with a skewed clock, and a kill between two calls that modify files.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -14,7 +14,7 @@ type Call = (...given: unknown[]) => unknown;
 export class OddFileSystem {
   /** How far the clock of `.flockstep` is ahead. */
   skewMs = 0;
-  /** The number of changing calls that still succeed. */
+  /** The number of modifying calls that succeed before the simulated kill. */
   callsLeft = Infinity;
 
   constructor(context: TestContext) {
@@ -40,7 +40,7 @@ export class OddFileSystem {
         );
       });
     const unlessKilled = (real: Call, ...given: unknown[]): unknown => {
-      // No handler of the product ignores this code, so it ends an attempt as a kill would.
+      // flockstep never ignores this error code, so it aborts an attempt as a kill would.
       if ((this.callsLeft -= 1) < 0) throw new FlockstepError('E_INVARIANT', 'killed');
       return real(...given);
     };

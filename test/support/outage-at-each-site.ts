@@ -1,10 +1,10 @@
 /**
- * `node --import=file://…/outage-at-each-site.js?DIRECTORY` makes file calls below DIRECTORY fail with
- * EIO. An outage begins whenever a call is reached by callers that were not seen before, and only
- * a retry that waits gets past it. Each is noted in DIRECTORY.outages.
+ * `node --import=file://…/outage-at-each-site.js?DIRECTORY` makes file system calls under DIRECTORY
+ * fail with EIO. A short outage starts whenever a call is made from a new call site, and only a
+ * retry with a delay outlasts it. Each outage is logged in DIRECTORY.outages.
  *
- * The outages of a master begin when it has opened its register. The local probes are spared, because
- * they are retried as a whole.
+ * In a master, outages start once it has opened its register (the file in which it publishes its
+ * state). Its local file system probes are exempt, because they are retried as a whole.
  */
 import fs from 'node:fs';
 import { SourceMap, syncBuiltinESMExports } from 'node:module';
@@ -14,7 +14,7 @@ import './inherit-preloads.ts';
 type Call = (...words: unknown[]) => unknown;
 
 const CALLERS = 3;
-/** Longer than the immediate tries take, and shorter than the first pause of the retry policy. */
+/** Longer than the immediate retries take, but shorter than the retry policy's first delay. */
 const OUTAGE_MS = 15;
 const directory = decodeURIComponent(new URL(import.meta.url).search.slice(1));
 const notes = fs.openSync(`${directory}.outages`, 'a');
@@ -29,7 +29,7 @@ const isBelow = (word: unknown): boolean =>
     ? String(word).startsWith(`${directory}/`) && !String(word).includes('.flockstep-probe')
     : descriptors.has(word);
 
-/** Every call passes through these files, so their frames would hide its site. */
+/** Every call passes through these files, so their stack frames would hide the real call site. */
 const WRAPPERS = /\/(watched-calls|file-calls)\.ts$/;
 const sourceMaps = new Map<string, SourceMap>();
 Error.stackTraceLimit = 20;
@@ -47,7 +47,7 @@ const isOfWrapper = (frame: string): boolean => {
 
 const callers = (): string =>
   (new Error().stack ?? '')
-    // This wrapper adds two frames that say nothing more about the site.
+    // This wrapper adds two stack frames that do not help to identify the call site.
     .replaceAll(/.*at withStoreError .*\n.*\n/g, '')
     .split('\n')
     .filter((line) => line.includes('/src/') && !isOfWrapper(line))

@@ -1,4 +1,7 @@
-/** Turns the path that a doc comment or a docstring names into a link from docs/reference. */
+/**
+ * Converts a path mentioned in a doc comment or docstring into a Markdown link relative to
+ * docs/reference.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join, posix } from 'node:path';

@@ -1,6 +1,7 @@
 /**
- * Builds the planted bugs, and records their reports for unit/host/planted-bugs.test.ts. Besides the packages
- * of the tests, it needs rustup with a nightly Rust, libgoogle-glog-dev, libabsl-dev and libglib2.0-dev.
+ * Builds the targets with deliberately planted bugs, and records their crash reports for
+ * unit/host/planted-bugs.test.ts. In addition to the packages that the tests need, this requires
+ * rustup with nightly Rust, libgoogle-glog-dev, libabsl-dev and libglib2.0-dev.
  */
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';

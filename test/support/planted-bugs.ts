@@ -1,4 +1,7 @@
-/** The targets of unit/vectors/planted, the bugs that their comments mark, and their builds. */
+/**
+ * Describes the targets in unit/vectors/planted: their deliberately planted bugs, which are marked
+ * by comments, and the ways in which each target is built.
+ */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { CrashEvidence } from '../../src/host/fuzzing/crashes/cause.ts';
@@ -12,7 +15,7 @@ export const REPORTS = `${PLANTED}/reports.json.gz`;
 
 export interface Recording {
   readonly traits: readonly Trait[];
-  /** By input. */
+  /** The recorded crashes, keyed by input. */
   readonly crashes: Record<string, CrashEvidence>;
 }
 
@@ -36,7 +39,7 @@ const sanitized = (sanitizer: string, only: string, compilers = ['clang', 'gcc']
     return buildsOf('memory.c', commands, only);
   });
 
-/** gdb examines those without a sanitizer. */
+/** Crashes of builds without a sanitizer are examined with gdb. */
 export const BUILDS: readonly PlantedBuild[] = [
   ...buildsOf('checks.c', [...inEachMode('clang', 'gcc'), 'gcc -O2 -s']),
   ...buildsOf('checks.cc', inEachMode('clang++', 'g++')),

@@ -1,9 +1,12 @@
-/** Processes that tests start: their output, and what /proc says about them. */
+/**
+ * Helpers for the processes that tests start: capturing their output, and inspecting them through
+ * /proc.
+ */
 import type { ChildProcess } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 
-/** The built command line. */
+/** The path of the compiled CLI. */
 export const CLI = resolve(import.meta.dirname, '../../src/cli/main.js');
 
 /** In NODE_OPTIONS, this passes the other preloads on to flockstep's child processes. */
@@ -11,7 +14,10 @@ export const INHERIT_PRELOADS = `--import=${new URL('inherit-preloads.js', impor
 
 const LAUNCHERS = /^(FLOCKSTEP(?!_CODE_CACHE)|SLURM|PMI|PMIX|PBS|LSB|LSF|OMPI|FLUX|JSM)_/;
 
-/** The test's first environment, without what a launcher around the tests may have left in it. */
+/**
+ * The test's initial environment, without variables inherited from a launcher that started the
+ * tests.
+ */
 export const cleanEnvironment: Readonly<NodeJS.ProcessEnv> = Object.fromEntries(
   Object.entries(process.env).filter(([name]) => !LAUNCHERS.test(name)),
 );
@@ -42,7 +48,7 @@ export const capture = (child: ChildProcess): Running => {
   return { child, ended, words: () => stderr };
 };
 
-/** A file below /proc/PID, or '' if the process has ended. */
+/** The content of a file in /proc/PID, or '' if the process has exited. */
 export const procFile = (pid: number, name: string): string => {
   try {
     return readFileSync(`/proc/${pid}/${name}`, 'utf8');
@@ -69,7 +75,7 @@ export const parentOf = (pid: number): number => {
 export const childrenOf = (pid: number): number[] =>
   otherProcesses().filter((each) => parentOf(each) === pid);
 
-/** A process and all that it has started, whatever group they are in. */
+/** A process and all its descendants, regardless of their process group. */
 export const withDescendants = (root: number): number[] => {
   const parents = new Map(otherProcesses().map((pid) => [pid, parentOf(pid)]));
   const family = [root];
@@ -85,7 +91,7 @@ export const processesWith = (text: string): number[] =>
       ['cmdline', 'environ'].some((name) => procFile(pid, name).includes(text)) && isRunning(pid),
   );
 
-/** A process may end between being listed and being signalled. */
+/** Signals each process, ignoring any that have exited since they were listed. */
 export const signalEach = (pids: readonly number[], signal: NodeJS.Signals): void => {
   for (const pid of pids)
     try {

@@ -1,4 +1,7 @@
-/** A strict reader of Prometheus' text format: throws at whatever the format does not allow. */
+/**
+ * A strict parser for the Prometheus text format, which throws on anything that the format does not
+ * allow.
+ */
 import assert from 'node:assert/strict';
 
 export interface Sample {
@@ -29,7 +32,10 @@ const sampleOf = (line: string): Sample => {
   return { name: match[1] ?? '', labels, value };
 };
 
-/** Each metric once: its help, its type, then its samples, none of them twice. */
+/**
+ * Requires each metric to appear once, as a HELP line, a TYPE line and then its samples, without
+ * duplicates.
+ */
 export const parsePrometheus = (text: string): readonly Sample[] => {
   assert.ok(text.endsWith('\n'), 'the last line ends');
   const samples: Sample[] = [];

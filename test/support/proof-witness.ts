@@ -1,11 +1,13 @@
 /**
- * Checks that a simulated master publishes nothing without a valid proof [P-96, P-194].
+ * Checks that a simulated master publishes nothing without a valid lock proof [P-96, P-194].
  *
- * It shares nothing with the master's own gate. It sees publications at the ports: records that enter
- * the output directory, and transactions that decide an attempt. It works out from the reported proofs
- * and the documented bounds, on the world's clock, when a proof was valid.
+ * This shares no code with the master's own check. It intercepts the master's I/O to observe
+ * publications: records written to the output directory, and ledger transactions that decide an
+ * attempt's outcome. It computes when a proof was valid from the reported proofs and the documented
+ * time limits, using the simulation's global clock.
  *
- * Not checked: a publication that began under a valid proof and completes after it.
+ * Not checked: a publication that starts under a valid proof and completes after the proof has
+ * ended.
  */
 import type { MasterEvent } from '../../src/coordinator/members/events.ts';
 import type { MasterOptions } from '../../src/runner/master/options.ts';
@@ -18,10 +20,16 @@ import { overriding } from './overriding.ts';
 const DECIDING = /"kind":"(cancel|commit|complete|fail|finish|miss|withdraw)"/;
 /** Simulated clocks drift by less than this. */
 const DRIFT = 1.001;
-/** A master's clock is ahead of the world's by the blocking calls of its current event. */
+/**
+ * A master's clock runs ahead of the global clock by the time spent in blocking calls during its
+ * current event. This allows for that lead.
+ */
 const BLOCKED_MS = 500;
 
-/** The slowest timed read of any master in a world, which lengthens renewals [P-88]. */
+/**
+ * The slowest read that any master in a simulation has timed. Slow reads extend the deadline for
+ * renewals [P-88].
+ */
 const slowestReadMs = new WeakMap<SimulatedWorld, number>();
 
 export class ProofWitness {
@@ -32,7 +40,10 @@ export class ProofWitness {
   private masters = 1;
   /** The last proof, or why there is none. */
   private proof: { readonly atMs: number; readonly expires: boolean } | string = 'before any proof';
-  /** True from a view's first proof until its main loop reports, when the first interval begins. */
+  /**
+   * True from a view's first proof until the main loop first reports progress, which is when the
+   * first renewal interval starts.
+   */
   private isOpening = false;
   private readonly lastTransaction = new Map<string, Uint8Array>();
 
@@ -102,7 +113,7 @@ export class ProofWitness {
 
   private checkTransaction(path: string, bytes: Uint8Array): void {
     const shard = path.split('/').slice(0, -2).join('/');
-    // The retry of a failed link belongs to the publication that its first try began.
+    // Retrying a failed link continues the same publication, so only the first try is checked.
     if (this.lastTransaction.get(shard) === bytes) return;
     this.lastTransaction.set(shard, bytes);
     const text = Buffer.from(bytes).toString('latin1');
@@ -110,7 +121,10 @@ export class ProofWitness {
     if (kind !== undefined) this.check(`an operation ${kind}`);
   }
 
-  /** The longest interval and the deadline of a renewal, as docs/reference/timing.md gives them. */
+  /**
+   * How long a proof stays valid: the longest renewal interval plus the renewal deadline, as given
+   * in docs/reference/timing.md.
+   */
   private get lifetimeMs(): number {
     const { renewIntervalMs, renewJitter, memberTtlMs, clusterTimeoutMs } = this.options;
     const callMs = Math.ceil(DRIFT * (slowestReadMs.get(this.world) ?? 0)) + 1;

@@ -1,4 +1,7 @@
-/** Lets Python programs use the package of this repository, with its build as the runtime. */
+/**
+ * Lets Python test programs use this repository's Python package, backed by the local build of
+ * flockstep.
+ */
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { repository } from '../process/targets/support.ts';

@@ -1,6 +1,6 @@
 /**
- * `flockstep qualify` as a client of the test's own making: CLIENT is the identity that is injected, and
- * every record then says so. Words are those of the command line.
+ * Runs `flockstep qualify` with a fake client identity, taken from the environment variable CLIENT.
+ * Every record marks that identity as synthetic. The arguments are the same as for the CLI.
  */
 import { qualify } from '../../src/frontends/cli/commands/qualify.ts';
 import { parse } from '../../src/library/options/parse.ts';

@@ -1,4 +1,4 @@
-/** Two processes that publish under the same names at full speed. */
+/** Races two processes that create the same file names as fast as they can. */
 import assert from 'node:assert/strict';
 import { fork } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -24,7 +24,10 @@ const raceElsewhere = (
     });
   });
 
-/** Exactly one winner for each name, whole, and both processes say the same. */
+/**
+ * Asserts that each name has exactly one winner, that its content is complete, and that both
+ * processes agree on the winner.
+ */
 export const assertOneWinnerEach = async (
   directory: RealDirectory,
   count: number,

@@ -1,4 +1,4 @@
-/** A register as whoever reads it once sees it. */
+/** Decodes a register (the file in which a master publishes its state) from a single read. */
 import {
   capacityOf,
   chooseNewestLine,

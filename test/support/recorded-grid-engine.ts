@@ -13,7 +13,7 @@ export interface Answer {
   readonly status?: number;
 }
 
-/** By a shell pattern for the command line. The first that matches answers. */
+/** Answers, keyed by a shell pattern for the command line. The first matching pattern is used. */
 export type Answers = Readonly<Record<string, string | Answer>>;
 
 export const QMASTER_DOWN: Answer = {

@@ -1,6 +1,6 @@
 /**
- * What must hold, on every master alike, after the lock of a running job broke. How soon the masters
- * stop is asserted in virtual time, in test/model/renewal-*.test.ts.
+ * Checks the guarantees that every master must meet after the lock of a running job breaks. How
+ * quickly the masters stop is tested in virtual time, in test/model/renewal-*.test.ts.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
@@ -10,17 +10,20 @@ import { waitUntil } from './wait.ts';
 export interface Break {
   readonly name: string;
   readonly job: JobOptions;
-  /** No command ends before the fault: only the renewal can notice it. */
+  /** If true, no command finishes before the fault, so only a renewal can detect it. */
   readonly isQuiet?: boolean;
   readonly strike: (job: Job) => void | Promise<void>;
-  /** Fits the error of every master. */
+  /** Must match the error message of every master. */
   readonly text: RegExp;
 }
 
 /** For a fault that the masters must notice without the help of a timeout. */
 export const NO_TIMEOUTS = { memberTtlMs: 3_600_000, clusterTimeoutMs: 3_600_000 };
 
-/** Breaks a job in its second generation or later, and holds everything against what was promised. */
+/**
+ * Breaks a job's lock in its second generation (round of the lock proof) or later, and checks all
+ * the guarantees.
+ */
 export const breakJob = async (context: TestContext, broken: Break): Promise<Job> => {
   const job = new Job(context, broken.job);
   await job.reach(1, broken.isQuiet !== true);
@@ -43,7 +46,8 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     assert.equal(outcome.summary?.verified, false, reported);
   }
 
-  // A fault within a generation may make it time out. Root then begins a view, which counts anew.
+  // A fault during a proof may make it time out. Root then starts a new view, whose counters start
+  // from zero.
   const failedView = Math.min(...job.masters.map(({ outcome }) => outcome.summary?.view ?? 0));
   const inFailedView = job.masters.filter(({ outcome }) => outcome.summary?.view === failedView);
   const counts = inFailedView.map(({ renewals: { metrics } }) => [
@@ -62,13 +66,14 @@ export const breakJob = async (context: TestContext, broken: Break): Promise<Job
     );
   for (const each of counts) assert.deepEqual(each, first, reported);
   const [generation, inFlight, attempts, successes, failures] = first;
-  // A new view has generations of its own. After a timeout, its first proof (generation 0) fails.
+  // Generations are numbered per view. After a timeout, the new view's first proof (generation 0)
+  // is the one that fails.
   const least = job.masters.some((each) => each.events('view').length > 0) ? 0 : 2;
   assert.ok(Number(generation) >= least, `generation ${generation}\n${reported}`);
   const tried = Math.max(1, Number(generation));
   assert.deepEqual([inFlight, attempts, successes, failures], ['0', tried, tried - 1, 1], reported);
 
-  // A process that was killed is gone a moment after its master.
+  // A killed process may briefly outlive its master.
   await waitUntil(() => job.processes().length === 0, 'the processes of the job to be gone').catch(
     () => assert.fail(`processes outlive their master: ${job.describeProcesses().join('\n')}`),
   );

@@ -1,6 +1,7 @@
 /**
- * Jobs of several masters on one real directory, each a process and a client of its own, whose lock
- * is to break while they work. Nothing that a job starts outlives its test.
+ * Runs jobs with several masters on one real directory, so that a test can break the lock while
+ * they work. Each master is a separate process and acts as a separate client. No process outlives
+ * its test.
  */
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -35,17 +36,24 @@ export interface JobOptions {
   readonly masters: number;
   readonly items?: number;
   readonly settings?: Settings;
-  /** Library of the fault shim; each master then has rules of its own. */
+  /**
+   * The path of the fault shim, a preloaded library that injects errors. Each master gets its own
+   * rules for it.
+   */
   readonly preload?: string;
-  /** A job whose directories are taken over: its masters have ended. */
+  /** An earlier job whose directories are reused. Its masters must have exited. */
   readonly resumes?: Job;
-  /** Words before the master's own command line, by rank; `place` has both its directories. */
+  /**
+   * Returns the arguments to put in front of a master's command line. `place` contains both the
+   * coordination and the output directory.
+   */
   readonly prefix?: (rank: number, place: string) => readonly string[];
 }
 
 const DEFAULTS: Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'> = {
   workers: 2,
-  // Deaf to TERM: some end, with a result that is worth nothing any more, after the failure.
+  // The command ignores SIGTERM, so some commands finish after the lock failure, with results that
+  // must be discarded.
   command: ['sh', '-c', 'trap "" TERM; sleep 2; cat "$1"', 'sh', '{}'],
   renewIntervalMs: 400,
   renewJitter: 0.1,
@@ -55,12 +63,15 @@ const DEFAULTS: Omit<RenewalPlan, 'dir' | 'output' | 'input' | 'rank' | 'size'> 
   usageEvery: 0,
 };
 
-/** Work for a minute with six workers: commands go on while a busy machine delays the first renewal. */
+/**
+ * A minute of work for six workers, so that commands are still running if a busy machine delays the
+ * first renewal.
+ */
 export const ITEMS = 180;
 
 type EventOf<K extends MasterEvent['kind']> = Extract<MasterEvent, { kind: K }>;
 
-/** One master process and what it has said. */
+/** A master process and the messages that it has printed. */
 export class Master {
   readonly rank: number;
   readonly child: ChildProcess;
@@ -86,7 +97,7 @@ export class Master {
     this.exit = new Promise((settle) => child.once('close', settle));
   }
 
-  /** Replaces the rules of this master's shim and of all that it starts. */
+  /** Replaces the fault shim's rules for this master and its child processes. */
   setRules(rules: readonly string[]): void {
     writeFileSync(`${this.#rules}.new`, rules.map((rule) => `${rule}\n`).join(''));
     renameSync(`${this.#rules}.new`, this.#rules);
@@ -100,12 +111,17 @@ export class Master {
     );
   }
 
-  /** Of the last renewal told, failed or not; 0 before. */
+  /**
+   * The number of the last reported renewal, whether or not it succeeded, or 0 before the first.
+   */
   get generation(): number {
     return this.events('renewed').length;
   }
 
-  /** Its last word on the proof is that it holds: on a busy machine a late renewal costs a view. */
+  /**
+   * Whether the last reported renewal succeeded and no new view has started since. On a busy
+   * machine, a late renewal forces a new view.
+   */
   get isProved(): boolean {
     const last = this.said
       .flatMap((each) => ('event' in each ? [each.event] : []))
@@ -122,7 +138,7 @@ export class Master {
     throw new Error(`master ${this.rank} told no outcome: ${this.errors}`);
   }
 
-  /** The one metrics record, and when it was told. */
+  /** The master's only record of renewal metrics, and the time at which it was reported. */
   get renewals(): { at: number; metrics: RenewalMetrics; quarantined: number } {
     const records = this.events('renewals');
     assert.equal(records.length, 1, `master ${this.rank} tells its renewals once`);
@@ -186,12 +202,14 @@ export class Job {
     return new Master(rank, child, rules);
   }
 
-  /** Every process of this job that is there now. */
+  /** The PIDs of this job's running processes. */
   processes(): number[] {
     return processesWith(`${MARKER}=${this.#marker}\0`);
   }
 
-  /** The same, each with its words and what it waits for in the kernel. */
+  /**
+   * Describes each running process, with its arguments and what it is waiting for in the kernel.
+   */
   describeProcesses(): string[] {
     return this.processes().flatMap((pid) => {
       const read = (name: string): string => readFileSync(`/proc/${pid}/${name}`, 'utf8');
@@ -208,7 +226,10 @@ export class Job {
     return this.masters.every(({ child }) => child.exitCode === null && child.signalCode === null);
   }
 
-  /** Every master has completed that generation, the proof holds, and workers have published if they are to. */
+  /**
+   * Waits until every master has completed renewal number `generation` and has a valid proof. If
+   * `publishing` is true, also waits for a result.
+   */
   async reach(generation: number, publishing = true): Promise<void> {
     await waitUntil(
       () => {
@@ -221,29 +242,36 @@ export class Job {
     if (publishing) await waitUntil(() => this.results().length > 0, 'a result');
   }
 
-  /** Statuses of all masters once all have ended. */
+  /** Waits for all masters to exit, and returns their exit statuses. */
   async end(): Promise<(number | null)[]> {
     return Promise.all(this.masters.map(({ exit }) => exit));
   }
 
-  /** What was published when the last master had told its failure; the masters end after that. */
+  /**
+   * Returns the results published by the time the last master reports its failure. The masters exit
+   * only after that.
+   */
   async resultsAtFailure(output: string): Promise<Set<string>> {
     await waitUntil(
       () => this.masters.every((each) => each.exitedAt > 0 || each.events('renewals').length > 0),
       'every master to tell its failure',
-      // A master that lags behind root reports a hanging lock too late, which costs a view each time.
+      // A master that lags behind root reports a hung lock too late, which forces a new view each
+      // time.
       10 * DEFAULTS.clusterTimeoutMs,
     );
     return new Set(this.results(output));
   }
 
-  /** Path of a file of the epoch's state root. */
+  /** The path of a file in the epoch's state directory. */
   state(name: string): string {
     const [epoch = ''] = readdirSync(join(this.dir, 'epochs'));
     return join(this.dir, 'epochs', epoch, name);
   }
 
-  /** Path of a lock that is proved now: on a busy machine a later view may have come, with one of its own. */
+  /**
+   * The path of a lock file that the current proof uses. Each view has its own, and a busy machine
+   * may have caused a view change.
+   */
   get lock(): string {
     const views = this.masters
       .flatMap((each) => each.events('view'))
@@ -263,7 +291,7 @@ export class Job {
     }
   }
 
-  /** For messages: how each master ended. */
+  /** Describes how each master ended, for assertion messages. */
   tell(): string {
     return this.masters
       .map(({ rank, said, errors }) => {

@@ -1,7 +1,7 @@
 /**
- * The runner's own report, with the processor times before its summary. If FLOCKSTEP_TEST_SKIPS names a
- * file of reasons, a test or suite that is skipped for any other reason fails the run, and so does a
- * tag of the gate that selects nothing.
+ * The test runner's standard report, with CPU times added before the summary. If
+ * FLOCKSTEP_TEST_SKIPS names a file of allowed reasons, the run fails when a test or suite is
+ * skipped for any other reason. It then also fails when a tag in test/gate.ts selects no test.
  */
 import { readFileSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
@@ -31,7 +31,7 @@ async function* withCosts(events: AsyncIterable<TestEvent>): AsyncGenerator<Test
       });
       before = now;
     }
-    // The plan of the whole run comes last, just before the summary.
+    // The `test:plan` event for the whole run comes last, just before the summary.
     if (event.type === 'test:plan' && event.data.nesting === 0) {
       const wallS = process.uptime();
       const totals = [
@@ -45,7 +45,10 @@ async function* withCosts(events: AsyncIterable<TestEvent>): AsyncGenerator<Test
   }
 }
 
-/** Points failures to the TypeScript source. `--enable-source-maps` would slow down every test. */
+/**
+ * Maps the positions in failures to the TypeScript source. `--enable-source-maps` would slow down
+ * every test.
+ */
 const inSource = (event: TestEvent): TestEvent => {
   if (event.type === 'test:stderr')
     return { ...event, data: { ...event.data, message: withSourcePositions(event.data.message) } };
@@ -75,7 +78,10 @@ const unexpectedSkips = (tests: readonly Reported[], reasons: readonly string[])
     .filter(({ skip = false }) => skip !== false && !reasons.includes(String(skip)))
     .map(({ file, name, skip }) => `✖ unexpected skip in ${nameOf(file)}: ${name} # ${skip}\n`);
 
-/** A file that has lost its tags would otherwise leave the gate unnoticed. */
+/**
+ * Reports tags that select no test. Without this check, a file that lost its tags would silently
+ * drop out of the tests that test/gate.ts selects.
+ */
 export const unusedTags = (tests: readonly Reported[], selection: Selection): string[] =>
   [...selection].flatMap(([testFile, tags]) => {
     const candidates = tests.filter(

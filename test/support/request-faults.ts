@@ -1,4 +1,7 @@
-/** Preloaded into a steering command, imitates the fault that REQUEST_FAULT names. */
+/**
+ * When preloaded into a command that stores a request, such as `stop`, simulates the fault named by
+ * REQUEST_FAULT.
+ */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
 

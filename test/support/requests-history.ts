@@ -1,11 +1,12 @@
 /**
- * What happened in a simulation of requests. Records are read as plain JSON at the moment when the
- * server creates their names, so that the history depends on none of the product's rules.
+ * Records the history of a simulation of requests. Stored records are parsed as plain JSON at the
+ * moment the simulated server creates them, so the history does not depend on any of the logic
+ * under test.
  */
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 
-/** What the user has asked for. `items` are keys. */
+/** What the user requested. `items` holds item keys. */
 export type Intent =
   | { readonly kind: 'stop' | 'stop-now' | 'pause' | 'resume' | 'retry'; readonly items?: never }
   | { readonly kind: 'cancel' | 'add' | 'add-retry'; readonly items: readonly string[] };
@@ -13,9 +14,9 @@ export type Intent =
 export interface Command {
   readonly name: string;
   readonly intent: Intent;
-  /** The texts of the records that it has tried to add to the log. */
+  /** The text of each record that the command has tried to append to the request log. */
   readonly offered: Set<string>;
-  /** Null while it runs. */
+  /** Null while the command is running. */
   end: { readonly status: number | 'killed'; readonly atMs: number } | null;
 }
 
@@ -23,7 +24,10 @@ export interface Master {
   readonly name: string;
   readonly retriesFailed: boolean;
   readonly incarnations: Set<string>;
-  /** When it first looked at the log of requests, or else made itself known. */
+  /**
+   * When the master first listed the request log or announced itself to the others, whichever came
+   * first.
+   */
   beganAtMs: number;
   end: { readonly outcome: MasterOutcome | 'killed'; readonly atMs: number } | null;
 }
@@ -32,13 +36,16 @@ export interface LogEntry {
   readonly position: number;
   readonly kind: string;
   readonly atMs: number;
-  /** Null if a master wrote it. */
+  /** The command that wrote the entry, or null if a master wrote it. */
   readonly command: Command | null;
   /** The latest selection whose inputs were all listed. */
   readonly selection: number;
 }
 
-/** A `lost` item was taken from its holder, and is open or failed, depending on its attempts. */
+/**
+ * An item's state. `lost` means that its lease was taken from its holder, which leaves it open or
+ * failed, depending on its attempts.
+ */
 export type Phase = 'absent' | 'open' | 'lost' | 'failed' | 'done';
 
 /** One operation of the ledger on an item, and the state after it. */
@@ -82,7 +89,7 @@ export class History {
   readonly masters: Master[] = [];
   readonly log: LogEntry[] = [];
   readonly steps = new Map<string, Step[]>();
-  /** The starts of commands for items. */
+  /** Every start of the job's command for an item. */
   readonly starts: { readonly master: Master; readonly item: string; readonly atMs: number }[] = [];
   /** The times at which the disk became full. */
   readonly fullDisks: number[] = [];

@@ -1,9 +1,12 @@
-/** Compares the exit status of each command with its effect in a history. Uses no code of the product. */
+/**
+ * Checks that the exit status of each request command, such as `stop` or `cancel`, matches its
+ * effect in a recorded history. Uses none of the code under test.
+ */
 import assert from 'node:assert/strict';
 import type { Command, History, LogEntry, Master, Phase, Step } from './requests-history.ts';
 
 export interface Bounds {
-  /** The longest time for which a host may not see a new name. */
+  /** The longest delay before a host sees a new file name. */
   readonly visibilityMs: number;
   /** The time within which masters obey a request that no command has confirmed. */
   readonly obeyedWithinMs: number;
@@ -34,7 +37,10 @@ const assertStoredOnce = ({ commands, log }: History): void => {
   }
 };
 
-/** A stop binds the masters that began before it. A pause holds until a resume or a stop. */
+/**
+ * Asserts that no item starts while stopped or paused. A stop applies to the masters that started
+ * before it. A pause lasts until a resume or a stop.
+ */
 const assertNoStarts = (history: History, { obeyedWithinMs }: Bounds): void => {
   for (const entry of storedIn(history)) {
     const { kind } = entry.command.intent;
@@ -53,7 +59,10 @@ const assertNoStarts = (history: History, { obeyedWithinMs }: Bounds): void => {
   }
 };
 
-/** A master ends a pause only at the job's end, so each item was over at some time before. */
+/**
+ * A master may lift a pause only when the job is finished, so each item must have been finished at
+ * some earlier point.
+ */
 const assertPausesEndWithJob = ({ log, steps }: History): void => {
   for (const { kind, atMs, position } of log.filter(({ command }) => command === null)) {
     if (kind === 'open') continue;
@@ -70,7 +79,10 @@ const assertPausesEndWithJob = ({ log, steps }: History): void => {
   }
 };
 
-/** The kinds of step that only a request, or the option of a run, may cause. */
+/**
+ * The ledger operations that each kind of request causes. Only a request or a run's options may
+ * cause them.
+ */
 const EFFECTS: Readonly<Record<string, readonly string[]>> = {
   cancel: ['cancel'],
   retry: ['again'],
@@ -84,15 +96,15 @@ const isIdleOn = ({ command, selection }: Stored, state: Step | undefined): bool
   const { kind } = command.intent;
   if (kind === 'add') return phase !== 'absent';
   if (kind === 'add-retry') return phase !== 'absent' && phase !== 'failed';
-  // An item that the last complete listing has not named is set aside.
+  // An item that was missing from the last complete input listing is set aside, and is not retried.
   if (kind === 'retry') return phase !== 'failed' || (state?.selection ?? 0) < selection;
   return phase === 'failed' || phase === 'lost' || (phase === 'done' && command.end?.status !== 0);
 };
 
 /**
- * Whether each request can be given one moment in the steps of an item, in the order of the log, at
- * which it does what it says, such that no effect is left without a request. The moment lies between
- * the storing of the request and `dueAtMs`.
+ * Checks that the requests are linearizable for one item. Each request must take effect at a single
+ * point in the item's steps, in log order, after it was stored and before `dueAtMs`. Every step
+ * that needs a request must be matched by one.
  */
 const isExplained = (
   steps: readonly Step[],
@@ -144,7 +156,9 @@ const assertItemEffects = (history: History, inputs: readonly string[], bounds: 
   }
 };
 
-/** Masters that start, stall and die beside each other end with these, whatever the commands do. */
+/**
+ * Errors that concurrent starts, stalls and deaths of masters can cause, regardless of any request.
+ */
 const AMONG_MASTERS = ['E_EVICTED', 'E_RENDEZVOUS', 'E_IN_USE'];
 
 const assertHonestEnd = (history: History, master: Master, { visibilityMs }: Bounds): void => {
@@ -164,7 +178,10 @@ const assertHonestEnd = (history: History, master: Master, { visibilityMs }: Bou
   );
 };
 
-/** `inputs` are the keys of the items that a run finds by itself. A clean run must have come last. */
+/**
+ * Runs all checks. `inputs` holds the keys of the items that a run finds without `add`. The history
+ * must end with a run without faults.
+ */
 export const judge = (history: History, inputs: readonly string[], bounds: Bounds): void => {
   assertStoredOnce(history);
   assertNoStarts(history, bounds);

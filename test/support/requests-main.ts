@@ -1,9 +1,9 @@
 /**
- * Many seeds of requests-run.ts in one plain process.
+ * Runs requests-run.ts with many seeds, in a plain process without the test runner.
  *
  *   node dist/test/support/requests-main.js [--first 1] [--count 1000]
  *
- * Exit status: 1 when some seed failed.
+ * Exits with status 1 if any seed fails.
  */
 import { parseArgs } from 'node:util';
 import { describeTally, runRequests, type Tally } from './requests-run.ts';

@@ -1,6 +1,7 @@
 /**
- * Random steering commands and `gc` against masters that start, join, stall and die, with skewed
- * clocks, stale listings and lost replies, on a disk that fills. All of it is drawn from one seed.
+ * Simulates random request commands (such as `stop` and `add`) and `gc` while masters start, join,
+ * stall and die. Faults include skewed clocks, stale listings, lost replies and a full disk. One
+ * seed determines the whole scenario.
  */
 import { NO_FAULTS, SeededRandom, simulate, type FaultPlan } from '../../src/testing/sim/index.ts';
 import type { SimulatedMaster } from '../../src/testing/sim/index.ts';
@@ -92,7 +93,10 @@ class Turns {
     return { kind: 'stall', ms: this.random.unit() * this.random.pick([TTL_MS, 3 * TTL_MS]) };
   }
 
-  /** The oldest master is likely to be root, which a command then finds in the middle of its work. */
+  /**
+   * Kills or stalls masters. Favours the oldest, which is probably root, so that commands encounter
+   * a root that was interrupted in the middle of its work.
+   */
   private disturbMaster(): void {
     const { random, job } = this;
     const all = [...this.masters];
@@ -117,7 +121,7 @@ class Turns {
     const known = [...history.steps]
       .filter(([, [first]]) => world.now > (first?.atMs ?? 0) + this.visibilityMs)
       .map(([item]) => item);
-    // The command line refuses the other commands until it sees the job and the items.
+    // The CLI rejects every command except `stop` until the job and its items are visible.
     const kind = known.length === 0 ? 'stop' : random.pick(KINDS);
     if (known.length === 0 && random.chance(0.8)) return;
     const inPhase = (phase: string): string[] =>
@@ -147,7 +151,7 @@ const faultsOf = (random: SeededRandom, visibilityMs: number): Partial<FaultPlan
   };
 };
 
-/** Throws if an exit status in this seed differs from the effect of its command. */
+/** Simulates one seed. Throws if a command's exit status does not match its effect. */
 export const runRequests = (seed: number, tally: Tally): Promise<void> => {
   const random = new SeededRandom(`requests ${seed}`);
   const visibilityMs = random.pick([0, 100, 600]);

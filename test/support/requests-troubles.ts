@@ -1,4 +1,7 @@
-/** Kills, stalls and errors at a chosen file call of one simulated process, and a disk that fills. */
+/**
+ * Injects a fault (a "trouble") at a chosen file system call of one simulated process: a kill, a
+ * stall or an error. Can also simulate a full disk.
+ */
 import type {
   FileOperation,
   SimulatedMaster,
@@ -9,7 +12,7 @@ import type { History } from './requests-history.ts';
 export type Trouble =
   | { readonly kind: 'kill' }
   | { readonly kind: 'stall'; readonly ms: number }
-  /** This many calls in a row fail, with or without their effect. */
+  /** `calls` consecutive calls fail, either before or after taking effect. */
   | { readonly kind: 'fail'; readonly calls: number; readonly effect: 'before' | 'after' };
 
 const NEEDS_SPACE: ReadonlySet<FileOperation> = new Set([
@@ -19,7 +22,10 @@ const NEEDS_SPACE: ReadonlySet<FileOperation> = new Set([
 interface Armed {
   readonly process: SimulatedMaster;
   readonly trouble: Trouble;
-  /** Each call has two points: before its effect, and after it. */
+  /**
+   * The number of injection points left before the fault. Each call has two: one before it takes
+   * effect, and one after.
+   */
   points: number;
   failures: number;
 }
@@ -36,7 +42,8 @@ export class Troubles {
     this.world = world;
     this.history = history;
     this.count = count;
-    // The simulation asks `kills` at both points of each call, and `failure` right after the first.
+    // The simulation calls `kills` at both injection points of each call, and `failure` right after
+    // the first.
     world.faults.kills = ({ process, operation, path }) => {
       this.caller = process;
       if (operation === 'register-create' || (operation === 'list' && path === 'requests'))
@@ -47,7 +54,7 @@ export class Troubles {
     world.faults.failure = (operation) => this.failure(operation);
   }
 
-  /** The trouble strikes the process after it has passed this many points. */
+  /** Schedules a fault for when the process has passed `points` injection points. */
   arm(process: SimulatedMaster, trouble: Trouble, points: number): void {
     const failures = trouble.kind === 'fail' ? trouble.calls : 0;
     this.armed.set(process.name, { process, trouble, points, failures });
@@ -75,7 +82,8 @@ export class Troubles {
     if (armed === undefined || armed.points-- !== 0) return false;
     const { process, trouble } = armed;
     this.count(`${trouble.kind} of ${process.name.replace(/-\d+$/, '')}`);
-    // A stall within one event would advance the process's clock, but not the files that it reads.
+    // Defer the stall. Within the current event, it would advance the process's clock while the
+    // files that it reads stayed unchanged.
     if (trouble.kind === 'stall') void this.world.sleep(0).then(() => process.pause(trouble.ms));
     return trouble.kind === 'kill';
   }

@@ -1,4 +1,7 @@
-/** A simulated job with masters, steering commands and `gc`, each of which can fail at any file call. */
+/**
+ * A simulated job with masters, request commands (such as `stop` and `add`) and `gc`, each of which
+ * can fail at any file system call.
+ */
 import assert from 'node:assert/strict';
 import { auditDirectory } from '../../src/jobs/reader/audit.ts';
 import { findJobOver } from '../../src/jobs/reader/open.ts';
@@ -30,16 +33,18 @@ import { Troubles } from './requests-troubles.ts';
 import { startGc, type StartedGc } from './simulated-gc.ts';
 
 export const TTL_MS = 4_000;
-/** Virtual time in which all processes end once nothing disturbs them. */
+/** All processes must exit within this much virtual time after the faults stop. */
 const ENDING_MS = 300_000;
 
 export interface JobPlan {
-  /** An input holds its own name. The command of one that begins with `bad` fails. */
+  /**
+   * Each input contains its own name. The command fails for inputs whose name starts with `bad`.
+   */
   readonly inputs: readonly string[];
-  /** The inputs that only `add` names. */
+  /** Inputs that enter the job only through `add`. */
   readonly others?: readonly string[];
   readonly durationMs: (name: string) => number;
-  /** The longest time for which a host may not see a new name. */
+  /** The longest delay before a host sees a new file name. */
   readonly visibilityMs?: number;
   readonly options?: Partial<MasterOptions>;
 }
@@ -67,7 +72,7 @@ export class SteeredJob {
   readonly world: SimulatedWorld;
   readonly history: History;
   readonly troubles: Troubles;
-  /** How often each kind of event has happened. */
+  /** Counts one event of the given kind. */
   readonly count: (what: string) => void;
   private readonly plan: JobPlan;
   private readonly names = new Map<string, string>();
@@ -92,7 +97,8 @@ export class SteeredJob {
       client,
       workers: 1,
       options: { ...OPTIONS, ...plan.options, ...options },
-      // A stage that is removed while its command runs gives a result without the first file.
+      // If the staging directory is removed while the command runs, the result will lack the file
+      // `first`.
       command: (input, { item, environment }) => {
         const name = Buffer.from(input).toString();
         history.starts.push({ master, item, atMs: world.now });
@@ -157,7 +163,7 @@ export class SteeredJob {
           status = exit.error.exitCode;
         }
         command.end = { status, atMs: world.now };
-        // A process that has exited leaves no timer and no lock.
+        // Release the process's timers and locks, as a real exit would.
         process.kill();
         this.count(`${intent.kind} ${status}`);
         this.count(`status ${status}`);
@@ -166,7 +172,7 @@ export class SteeredJob {
     return this.track(process, ended);
   }
 
-  /** The steps of src/frontends/cli/steering that follow the checks of the command line. */
+  /** Reproduces what src/frontends/cli/steering does after validating the command line. */
   private async steer(given: SimulatedPorts, intent: Intent, timeoutMs: number): Promise<number> {
     const unknown = { isMissing: () => false, isStopped: () => false, clockLeadMs: () => null };
     const job = await findJobOver({ ...given, ...unknown });
@@ -223,7 +229,10 @@ export class SteeredJob {
     return this.track(gc.process, ended);
   }
 
-  /** A full disk takes no revocation, so `gc` may remove the stage of a holder that has exited. */
+  /**
+   * A lease cannot be revoked on a full disk, so `gc` may then remove the staging directory of a
+   * holder that has exited without revoking its lease first.
+   */
   private mayGoUnrevoked(stage: string): boolean {
     const { steps, masters, fullDisks } = this.history;
     const [, item = ''] = /([0-9a-f]{64})-\d+\./.exec(stage) ?? [];
@@ -247,7 +256,10 @@ export class SteeredJob {
     }
   }
 
-  /** Ends the troubles and a pause, lets every process end, adds a clean run, and judges the history. */
+  /**
+   * Stops injecting faults, lifts any pause, waits for every process to exit, performs one more run
+   * without faults, and checks the history.
+   */
   async finish(): Promise<void> {
     const { world, history, plan } = this;
     const { visibilityMs = 0 } = plan;
@@ -268,7 +280,10 @@ export class SteeredJob {
     this.assertResults();
   }
 
-  /** Each item is over. It has a whole result if it is done, and none otherwise. */
+  /**
+   * Asserts that every item is finished, with a complete result if it is done and no result
+   * otherwise.
+   */
   private assertResults(): void {
     const { world, history } = this;
     const published = new Map<string, string[]>();

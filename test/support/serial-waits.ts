@@ -1,10 +1,12 @@
 /**
- * `node --import=file://…/serial-waits.js` imitates a file server, and counts round trips instead of timing
- * them. Requests below the working directory are held until no other file call is running, and then start
- * together as one round. A blocking request is a round of its own.
+ * `node --import=file://…/serial-waits.js` simulates a file server, and counts round trips instead
+ * of timing them. Requests for paths under the working directory are held until no other file
+ * system call is running, and then start together as one round. A blocking request counts as a
+ * separate round.
  *
- * At the exit, the file `waits` has the number of rounds and the size of the largest. Registers are
- * ignored, because time decides how often they are polled.
+ * On exit, the number of rounds and the size of the largest are written to the file `waits`.
+ * Registers (the masters' state files) are ignored, because the number of times they are polled
+ * depends on timing.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -15,7 +17,10 @@ type Call = (...words: unknown[]) => unknown;
 
 const REQUESTS =
   'open opendir readdir mkdir rmdir unlink link symlink rename copyFile chmod utimes'.split(' ');
-/** These are free, but their caller's next request belongs to the next round. */
+/**
+ * These calls are not counted. The next round waits for them, so that it includes their caller's
+ * next request.
+ */
 const OTHERS = 'read write close fsync fstat stat lstat access readlink realpath'.split(' ');
 
 const directory = process.cwd();

@@ -11,7 +11,7 @@ type TestSet = 'quick' | 'ci';
 
 const QUICK_FOLDERS = /^(unit|tidy)\//;
 
-/** The files whose set is not that of their folder. CI runs the quick set without root. */
+/** The files that are not in their directory's default set. CI runs the quick set without root. */
 export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
   'calls/journal': 'quick',
   'calls/requester': 'quick',
@@ -36,7 +36,7 @@ export const EXCEPTIONS: Readonly<Record<string, TestSet>> = {
 const folder = fileURLToPath(new URL('../../../test', import.meta.url));
 const SUFFIX = '.test.ts';
 
-/** As `unit/runner/lease`. */
+/** The names of all test files, in the form `unit/runner/lease`. */
 export const testFiles = (): string[] =>
   readdirSync(folder, { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith(SUFFIX))
@@ -46,14 +46,17 @@ export const testFiles = (): string[] =>
 const setOf = (file: string): TestSet =>
   EXCEPTIONS[file] ?? (QUICK_FOLDERS.test(file) ? 'quick' : 'ci');
 
-/** The files to run, each with the tags that select its tests. A file without tags runs whole. */
+/**
+ * The files to run, each with the tags that select its tests. If a file has no tags, all its tests
+ * run.
+ */
 export type Selection = ReadonlyMap<string, readonly Tag[]>;
 
-/** Whether a path of the gate is this file, or a folder that has it. */
+/** Whether `path`, an entry in test/gate.ts, is this file or a directory that contains it. */
 export const covers = (path: string, file: string): boolean =>
   path.endsWith('/') ? file.startsWith(path) && !OUTSIDE_GATE.includes(file) : file === path;
 
-/** Each name is a set, `gate`, a path, or a part of the names of files. */
+/** Selects test files. Each name is a set, `gate`, a path, or a substring of file names. */
 export const select = (names: readonly string[]): Selection => {
   const fits = (name: string, file: string): boolean =>
     ['quick', 'ci', 'gate'].includes(name)
@@ -93,8 +96,9 @@ export const WAITING: readonly string[] = [
 ];
 
 /**
- * Spreads the waiting files evenly among the simulations, which never wait and do not depend on the
- * speed of the machine. Side by side, waiting files would leave the processors idle. The rest follows.
+ * Spreads the files in `WAITING` evenly among the simulations, which never wait and do not depend
+ * on the machine's speed. If the waiting files ran together, the CPUs would be idle. All other
+ * files come last.
  */
 export const inStartingOrder = (files: readonly string[]): string[] => {
   const waiting = WAITING.filter((file) => files.includes(file));

@@ -1,6 +1,6 @@
 /**
- * An interactive bash on a terminal of its own, which `script` provides. Unlike tmux.ts it needs no
- * package, and keeps the output of each command apart.
+ * An interactive bash on a pseudo-terminal provided by `script`. Unlike tmux.ts, it needs no extra
+ * package, and it separates the output of each command.
  */
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,7 +20,7 @@ export interface Screen {
   readonly lines: readonly string[];
   /** The line with the cursor, such as a progress line. */
   readonly unfinished: string;
-  /** The shell has printed its next prompt. */
+  /** Whether the shell has printed its next prompt. */
   readonly hasEnded: boolean;
 }
 
@@ -35,7 +35,10 @@ export class Shell {
   readonly #closed: Promise<unknown>;
   #output = '';
 
-  /** The shell inherits no variable, because flockstep reads its options and launchers from them. */
+  /**
+   * The shell inherits no environment variables, because flockstep reads options and detects
+   * launchers from them.
+   */
   constructor(directory: string, env: Readonly<Record<string, string>>) {
     this.#child = spawn('script', ['--quiet', '--command', START, '/dev/null'], {
       cwd: directory,
@@ -76,7 +79,8 @@ export class Shell {
 
   async close(): Promise<void> {
     const { pid } = this.#child;
-    // `script` ends by itself once it has waited for bash, so the runner counts the commands' time.
+    // Let `script` reap bash and exit by itself, so that the test runner counts the commands' CPU
+    // time.
     const descendants =
       pid === undefined ? [] : withDescendants(pid).filter((each) => each !== pid);
     if (descendants.length > 0) signalEach(descendants, 'SIGKILL');

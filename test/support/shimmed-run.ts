@@ -1,4 +1,7 @@
-/** Whole runs of real masters under the fault shim, or through mounts of their own. */
+/**
+ * Performs complete runs with real masters, either under the fault shim (a preloaded library that
+ * injects errors) or with a separate mount for each master.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
@@ -7,10 +10,13 @@ import { flockstep, type Ended, type Fixture, type Running } from '../process/cl
 
 export interface RunWords {
   readonly masters?: number;
-  /** Before `dir` and `out`; default: the fixture. Of each rank, where masters see it by different paths. */
+  /**
+   * For each rank, the parent of `dir` and `out`, if the masters reach it by different paths.
+   * Defaults to the fixture's directory.
+   */
   readonly places?: readonly string[];
   readonly environment?: Record<string, string>;
-  /** Of each rank, beside the one of all. */
+  /** Environment variables for each rank, in addition to `environment`. */
   readonly environments?: readonly Record<string, string>[];
   readonly more?: readonly string[];
   readonly command?: readonly string[];
@@ -41,7 +47,10 @@ export const startRun = (
   });
 };
 
-/** Makes the directories, runs the masters to their ends. Ends by rank; rank 0 reports. */
+/**
+ * Creates the directories, runs the masters to completion, and returns their outcomes by rank. Rank
+ * 0 prints the report.
+ */
 export const runToEnd = (
   context: TestContext,
   fixture: Fixture,

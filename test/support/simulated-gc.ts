@@ -20,13 +20,19 @@ import {
 
 export interface StartedGc {
   readonly process: SimulatedMaster;
-  /** A refusal is thrown, as a FlockstepError with its exit status. */
+  /** If `gc` refuses to run, it throws a FlockstepError that carries the exit status. */
   readonly exit: Promise<MasterExit<Collection>>;
-  /** The stages that it began to remove while their token could still commit. Must stay empty. */
+  /**
+   * The staging directories that `gc` started to remove while their attempt could still commit.
+   * Must stay empty.
+   */
   readonly unfenced: readonly string[];
 }
 
-/** Whether `path` is a stage whose token may commit, by the files on the server at this moment. */
+/**
+ * Whether `path` is the staging directory of an attempt that can still commit, according to the
+ * files now on the server.
+ */
 const mayCommit = async (
   { files }: SimulatedWorld,
   ports: CollectionPorts,
@@ -70,15 +76,15 @@ const removeTree = async (
   }
 };
 
-/** `gc --yes` with the output directory named, unless `wishes` says otherwise. */
+/** Starts `gc --yes` with an explicit output directory. `wishes` overrides these options. */
 export const startGc = (
   world: SimulatedWorld,
   plan: {
     readonly client: number;
-    /** For the `process` of a kill rule. */
+    /** The process name, which a fault plan's kill rule can match with `process`. */
     readonly name?: string;
     readonly wishes?: Partial<CollectionOptions>;
-    /** What `gc` gets instead of its ports. */
+    /** Wraps or replaces the I/O interfaces (ports) that `gc` receives. */
     readonly around?: (ports: CollectionPorts) => CollectionPorts;
   },
 ): StartedGc => {

@@ -1,4 +1,7 @@
-/** The beginning and the end of a simulated job; model/cluster.ts starts its masters. */
+/**
+ * Creates the inputs of a simulated job and collects its outcomes. model/cluster.ts starts its
+ * masters.
+ */
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';
 import { outcomeOf, type Started } from '../model/cluster.ts';

@@ -1,4 +1,7 @@
-/** Matches the rows of the slot table with the tests that run them (test/calls/slot-conformance.md). */
+/**
+ * Matches each row of the RPC slot conformance table with the tests that run it
+ * (test/calls/slot-conformance.md).
+ */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -14,13 +17,13 @@ export interface Statement {
 export const LEVELS = ['pure', 'folder', 'processes'] as const;
 export type Level = (typeof LEVELS)[number];
 
-/** What becomes of a row at one level. */
+/** The test of one row at one level. */
 export interface ShownTest {
   readonly name: string;
   readonly level: string;
-  /** The part of the row that it shows, as `requester`; '' for all of it. */
+  /** The part of the row that the test covers, such as `requester`, or '' for the whole row. */
   readonly part: string;
-  /** Why it does not exist at this level, or null. */
+  /** Why the row cannot run at this level, or null. */
   readonly skip: string | null;
 }
 
@@ -34,7 +37,7 @@ export const readStatements = (): Statement[] =>
 const sourceOf = (compiled: string): string =>
   `test/calls/${relative(COMPILED, compiled).replace(/\.js$/, '.ts')}`;
 
-/** Compiled modules below test/calls whose source is still there. */
+/** The compiled modules under test/calls whose source file still exists. */
 const modulesIn = (folder: string): string[] =>
   existsSync(folder)
     ? readdirSync(folder)
@@ -44,10 +47,13 @@ const modulesIn = (folder: string): string[] =>
         .toSorted()
     : [];
 
-/** `NAME (level)`, perhaps with what half of the row it is, perhaps with a number. */
+/**
+ * Matches `NAME (level)`, with an optional part of the row before the level and an optional number
+ * after it.
+ */
 const TITLE = /^([A-Z]{3}-[A-Z0-9-]+)(?: ([a-z][^()]*))? \(([a-z]+)\)(?: [0-9]+)?$/;
 
-/** Everything below test/calls that bears the name of a row. */
+/** Finds all tests under test/calls that are named after a row. */
 export const findShown = (): ShownTest[] => {
   const files = modulesIn(COMPILED).filter((path) => path.endsWith('.test.js'));
   return titlesIn(files).flatMap(({ title, skip }): ShownTest[] => {
@@ -56,17 +62,20 @@ export const findShown = (): ShownTest[] => {
   });
 };
 
-/** The requester's driver runs over ports in memory instead of a simulated directory. */
+/**
+ * `memory` counts as the level `folder`: the requester's tests use in-memory I/O instead of a
+ * simulated directory.
+ */
 const levelOf = ({ level }: ShownTest): string => (level === 'memory' ? 'folder' : level);
 
-/** What a row lacks: levels without a test and without a reason. */
+/** The levels at which a row has neither a test nor a reason to skip it. */
 export const lackingLevels = (tests: readonly ShownTest[], name: string): Level[] =>
   LEVELS.filter(
     (level) =>
       !tests.some((test) => test.name === name && levelOf(test) === level && test.part === ''),
   );
 
-/** Names of rows that tests claim and nobody asked for. */
+/** Row names that appear in test titles but not in the table. */
 export const foreignNames = (
   statements: readonly Statement[],
   tests: readonly ShownTest[],

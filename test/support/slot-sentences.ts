@@ -1,4 +1,7 @@
-/** Which rows of the slot table (or test files) show which sentence of docs/internals/protocol.md about calls. */
+/**
+ * Maps each rule about calls in docs/internals/protocol.md to the test files, or rows of the slot
+ * conformance table, that test it.
+ */
 export const SENTENCES: Readonly<Record<string, readonly string[]>> = {
   'P-200': ['INP-DOUBLE', 'RST-RETRY', 'FIL-REPLY-LOST', 'FIL-RETURN', 'CLI-TIMEOUT'],
   'P-201': ['SEQ-CHECK-ORDER', 'SEQ-NEXT', 'CSS-REPLAY', 'CSS-GAP'],

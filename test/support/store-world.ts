@@ -1,6 +1,7 @@
 /**
- * A small job on real files, with what its results must be. The expectation comes from a log that the
- * command writes, and uses no code of the product. Inputs draw from few contents, so items share files.
+ * A small job on real files, together with its expected results. These come from a log that the
+ * command writes, not from the code under test. The inputs have few distinct contents, so items
+ * share stored files.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -41,7 +42,7 @@ const WRITES = new Set<string | symbol>([
 export class Killed extends Error {}
 
 export class StoreWorld {
-  /** Changes what the command writes, unseen by flockstep. */
+  /** Changing this changes the command's output in a way that flockstep cannot detect. */
   salt = 0;
   private readonly root: string;
   private readonly flags: readonly string[];
@@ -148,7 +149,10 @@ export class StoreWorld {
       .toSorted();
   }
 
-  /** Checks that an export has only right bytes, and succeeds exactly if it is complete. */
+  /**
+   * Checks that every exported file has the right content, and that the export succeeds if and only
+   * if it is complete.
+   */
   async export(): Promise<{ readonly lacking: string[]; readonly stderr: string }> {
     rmSync(this.path('export'), { recursive: true, force: true });
     const { status, stderr } = await this.flockstep(
@@ -171,8 +175,9 @@ export class StoreWorld {
   }
 
   /**
-   * Runs `gc`, and awaits `before` ahead of each call that changes a file. A kill at a reading call
-   * leaves the same files as one at the next of these. Resolves to 'done', 'killed' or an error's code.
+   * Runs `gc`, and awaits `before` ahead of each call that modifies a file. Reads need no hook,
+   * because a kill at a read leaves the same files as a kill at the next modification. Resolves to
+   * 'done', 'killed' or an error code.
    */
   async gc(
     option: 'replaced' | 'files',

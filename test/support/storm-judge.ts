@@ -1,25 +1,27 @@
 /**
- * What a storm must not have done, judged from a witness of executions and the views of the job.
+ * Checks the safety of a storm (a run with many random faults), using a log of command executions
+ * and the job's views.
  *
- * A token is valid from its grant until its item is granted again, and whoever runs under an older one
- * may do so only as a dropped master that has not noticed yet. So two executions of one item may
- * overlap only if the newest view, when the later one began, did not name the owner of the earlier one.
+ * A token is valid until its item is leased again. A master may run an item under an older token
+ * only if it has been dropped and has not noticed yet. Two executions of one item may therefore
+ * overlap only if the earlier one's master was absent from the newest view when the later one
+ * started.
  *
- * Not judged here: that each item is published, and under which token (the audit compares that).
+ * Not checked here: whether each item is published, and under which token. `verify` checks that.
  */
 export interface Execution {
   readonly item: string;
   readonly token: number;
-  /** Incarnation that ran it. */
+  /** The ID (incarnation) of the master that ran the command. */
   readonly owner: string;
   readonly fromMs: number;
-  /** Null: no end was seen; it counts as running for ever. */
+  /** Null if no end was recorded, in which case the command counts as running forever. */
   readonly toMs: number | null;
-  /** Number of the newest view when it began. */
+  /** The number of the newest view when the command started. */
   readonly view: number;
 }
 
-/** Members of view 1, 2, … by incarnation. */
+/** The member IDs of each view, starting with view 1. */
 export type Views = readonly (readonly string[])[];
 
 const pairFault = (earlier: Execution, later: Execution, views: Views): string | null => {
@@ -35,7 +37,7 @@ const pairFault = (earlier: Execution, later: Execution, views: Views): string |
     : null;
 };
 
-/** The first thing that must not have happened, or null. */
+/** Describes the first safety violation, or returns null if there is none. */
 export const stormFault = (executions: readonly Execution[], views: Views): string | null => {
   const ofItem = new Map<string, Execution[]>();
   for (const execution of executions.toSorted((a, b) => a.fromMs - b.fromMs)) {

@@ -1,13 +1,20 @@
 /**
- * Many simulated storms in one plain process, which costs a third less than under the test runner: that
- * one follows each promise. A seed that fails is told, with what it was, and the others go on.
+ * Simulates many storms (runs with many random faults) in a plain process. This takes a third less
+ * time than under the test runner, which tracks every promise. A failing seed is reported with its
+ * error, and the remaining seeds still run.
  *
  *   node dist/test/support/storm-main.js [--first 1] [--count 1000] [--weather honest,late,shards,all]
  *     [--masters 3-12] [--small] [--until-failure]
  *
- * `late`: clients show what is rewritten in place late, so that registers travel under fresh names; in as
- * many seeds as `honest`. `shards`, `all`: from the middle on these locks lie, and nothing is proved again; in the half of the
- * seeds. `--small`: 3 masters and 62 items instead of 8 and 254. Exit status: 1 when some seed failed.
+ * `--weather` selects the file system's behaviour:
+ * - `honest`: locks work.
+ * - `late`: clients see in-place rewrites late, so masters publish their state in new files. Runs
+ *   as many seeds as `honest`.
+ * - `shards`, `all`: halfway through, the shard locks or all locks stop excluding, and the lock
+ *   proof is not renewed. Runs half as many seeds.
+ *
+ * `--small` uses 3 masters and 62 items instead of 8 and 254. Exits with status 1 if any seed
+ * fails.
  */
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../src/base/errors/errors.ts';

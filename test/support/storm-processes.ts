@@ -1,4 +1,8 @@
-/** A storm over real masters on a real directory: what is started, struck, witnessed and read back. */
+/**
+ * Helpers for a storm (a run with many random faults) with real masters on a real directory. They
+ * start and disrupt masters, and read back the views and the witness file, in which each command
+ * logs its start and end.
+ */
 import { existsSync, mkdirSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +24,10 @@ export interface Member {
   readonly pid: number;
   readonly ended: Promise<Ended>;
   hasEnded: boolean;
-  /** Killed, asked to leave, or asleep for longer than the TTL: nobody to rely on. */
+  /**
+   * Whether the master was killed, asked to leave, or suspended for longer than the TTL, and so
+   * cannot be relied on to finish the job.
+   */
   isGoing: boolean;
   /** Processes that are stopped now. */
   stopped: readonly number[];
@@ -45,9 +52,12 @@ export const makeFixture = (context: TestContext, items: number): Fixture => {
 };
 
 /**
- * The newest view is counted before the line is written: it is at least that of the grant. Commands take
- * no time any more once there is a file WITNESS.hurry. A fourth word is {out}: it gets one file at the start
- * and one at the end, and is made again in between, so that its removal would not fail the command.
+ * The command that the masters run. It counts the views before logging its start, so the logged
+ * view is at least the one in which its lease was granted. It skips its sleep once the file
+ * WITNESS.hurry exists.
+ *
+ * An optional fourth argument is {out}, which gets one file at the start and one at the end. The
+ * directory is recreated in between, so that its removal would not make the command fail.
  */
 export const SCRIPT = [
   'witness=$1 input=$2 out=$4',
@@ -59,7 +69,7 @@ export const SCRIPT = [
   'echo "$WHO $FLOCKSTEP_ITEM $FLOCKSTEP_TOKEN end 0" >> "$witness"',
 ].join('; ');
 
-/** Preloaded: SIGURG blocks the event loop for BLOCKED_MS. */
+/** A preloaded module that blocks the event loop for BLOCKED_MS on SIGURG. */
 const BLOCK_LOOP = new URL('block-loop.js', import.meta.url).href;
 
 export const startMember = (
@@ -98,7 +108,10 @@ const linesOf = (path: string): string[][] =>
     .slice(0, -1)
     .map((line) => line.split(' '));
 
-/** Executions that were begun: of all, or of those masters and newest views. */
+/**
+ * Counts the executions that have started. `fits` can filter them by master and by the newest view
+ * at their start.
+ */
 export const startsIn = (
   fixture: Fixture,
   fits: (who: string, view: number) => boolean = () => true,
@@ -123,11 +136,14 @@ export const membersOf = (fixture: Fixture): Set<number> =>
 export const viewsOf = (fixture: Fixture): Views =>
   viewRecords(fixture).map(({ members }) => members.map(({ incarnation }) => incarnation));
 
-/** Time is the order of the lines, which one file of one host gives: no clock is asked. */
+/**
+ * Reads the executions from the witness file. Line numbers serve as timestamps: all lines are
+ * appended to one file on one host, so no clock is needed.
+ */
 export const executionsOf = (fixture: Fixture, members: readonly Member[]): Execution[] => {
   const views = viewRecords(fixture);
   const pids = new Map(members.map(({ who, pid }) => [who, pid]));
-  // A process that was dropped may have returned as another incarnation.
+  // A process that was dropped may have rejoined under a new ID (incarnation).
   const ownerOf = (who: string, view: number): string | undefined =>
     views
       .slice(0, view)
@@ -169,7 +185,7 @@ const parentOf = (pid: number): number => {
   }
 };
 
-/** Inodes of the locks of shards. */
+/** The inode numbers of the shard lock files. */
 const lockInodes = ({ directory }: Fixture): Set<string> => {
   const inodes = new Set<string>();
   const epochs = join(directory, 'epochs');
@@ -181,7 +197,7 @@ const lockInodes = ({ directory }: Fixture): Set<string> => {
   return inodes;
 };
 
-/** Processes that hold the lock of a shard, as the kernel says. */
+/** The processes that hold a shard lock, according to the kernel. */
 export const lockHolders = (inodes: ReadonlySet<string>): number[] =>
   readFileSync('/proc/locks', 'utf8')
     .split('\n')
@@ -189,7 +205,7 @@ export const lockHolders = (inodes: ReadonlySet<string>): number[] =>
     .filter(([, kind, , , , place]) => kind === 'FLOCK' && inodes.has(place?.split(':')[2] ?? ''))
     .map(([, , , , pid]) => Number(pid));
 
-/** The member that a process belongs to: itself, or its helper for locks. */
+/** The member that owns `pid`, which is either the master itself or its lock helper process. */
 export const memberOf = (pid: number, members: readonly Member[]): Member | undefined => {
   for (let each = pid, depth = 0; each > 1 && depth < 4; each = parentOf(each), depth += 1) {
     const found = members.find((member) => member.pid === each);
@@ -203,13 +219,13 @@ export const signal = (pids: readonly number[], name: NodeJS.Signals): void => {
     try {
       process.kill(pid, name);
     } catch {
-      // It has ended meanwhile.
+      // The process has already exited.
     }
 };
 
 /**
- * Stops a member while it holds the lock of a shard, with the helper that holds it for it. Null: nobody
- * could be caught in the act.
+ * Suspends a member, and its lock helper process, while it holds a shard lock. Returns null if no
+ * member was caught holding one before the timeout.
  */
 export const stopWithLock = async (
   fixture: Fixture,

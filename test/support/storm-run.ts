@@ -1,7 +1,9 @@
 /**
- * A storm over eight simulated masters: kills, sleeps around the TTL (also of whoever holds the lock of a
- * shard) from which masters return, blocked loops, joins, joiners with bad mounts, leaves, clocks that are wrong, file faults, and locks that begin to lie.
- * All of it is drawn from one seed; whatever must not happen is thrown.
+ * Simulates a storm: a run of eight masters with many random faults. These include kills,
+ * suspensions shorter or longer than the TTL (also while holding a shard lock) from which masters
+ * return, blocked event loops, joins, joiners with bad mounts, departures, wrong clocks, file
+ * errors, and locks that stop excluding ("lie"). One seed determines the whole scenario. Any
+ * violation throws.
  */
 import assert from 'node:assert/strict';
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
@@ -21,9 +23,9 @@ export interface StormSize {
   readonly masters: number;
   /** The depth of the two trees of items. */
   readonly depth: number;
-  /** The fewest faults, and how many more may be drawn. */
+  /** The minimum number of faults, and how many more may be added at random. */
   readonly faults: readonly [number, number];
-  /** The faults fall into this time, which is about as long as the work. */
+  /** The faults occur within this period, which is about as long as the work takes. */
   readonly spanMs: number;
 }
 
@@ -33,7 +35,7 @@ export const SMALL_STORM: StormSize = { masters: 3, depth: 5, faults: [3, 4], sp
 const ROOTS = ['1', '2'];
 const TTL_MS = 6_000;
 const WRONG_CLOCK_MS = 40 * 60_000;
-/** Virtual time in which a storm ends once nothing happens any more. */
+/** A storm must end within this much virtual time after its last fault. */
 const ENDING_MS_MAX = 5 * 60_000;
 
 const KINDS = [
@@ -53,7 +55,10 @@ const KINDS = [
 ] as const;
 type Happening = (typeof KINDS)[number];
 
-/** How long it strikes; null: for ever. */
+/**
+ * How long a master is suspended or blocked. A `nap` is shorter than the TTL, and a `sleep` is
+ * longer.
+ */
 const lengthMs = (what: string, random: SeededRandom): number => {
   if (what === 'block') return 15_000;
   return TTL_MS * (what.startsWith('nap') ? 0.1 + 0.5 * random.unit() : 1.3 + 2 * random.unit());
@@ -73,7 +78,7 @@ const join = ({ storm, random, clients }: Sky, wallMs: number | null): void => {
   );
 };
 
-/** The mounts of the clients that follow the good ones. */
+/** The lock behaviour of the clients with bad mounts, which are numbered after the good clients. */
 const BAD_MOUNTS: readonly LockMode[] = [
   'client-local',
   'always-grant',
@@ -93,7 +98,7 @@ const joinBadly = ({ storm, random, clients }: Sky, dies: boolean): boolean => {
   return true;
 };
 
-/** Somebody who holds the lock of a shard, as soon as somebody does. */
+/** Waits until some master holds a shard lock, and returns that master, or null on timeout. */
 const lockedVictim = async ({ storm, random }: Sky): Promise<StormMaster | null> => {
   for (let look = 0; look < 4_000; look += 1) {
     const holders = storm.holders();
@@ -115,7 +120,7 @@ const happen = async (sky: Sky, what: Happening): Promise<boolean> => {
   const victim = isLocked ? await lockedVictim(sky) : random.pick(storm.living);
   if (victim === null) return false;
   if (!what.startsWith('nap')) {
-    // Somebody is there to the end.
+    // At least one master must stay until the end.
     if (!storm.living.some((other) => other !== victim && !other.isGoing)) return false;
     victim.isGoing = true;
   }
@@ -125,7 +130,10 @@ const happen = async (sky: Sky, what: Happening): Promise<boolean> => {
   return true;
 };
 
-/** What may honestly end a master: its own fate, or a world too stale or too broken for any proof. */
+/**
+ * Whether a master exited for a legitimate reason: success, a fault that affected the master
+ * itself, or a file system too stale or broken for any proof to pass.
+ */
 const isHonest = ({ exitCode, error }: MasterOutcome, lies: boolean, isBad: boolean): boolean =>
   exitCode === 0 ||
   (exitCode === 75 && ['E_EVICTED', 'E_INTERRUPTED'].includes(error?.code ?? '')) ||
@@ -135,8 +143,9 @@ const isHonest = ({ exitCode, error }: MasterOutcome, lies: boolean, isBad: bool
   (lies && [65, 70].includes(exitCode));
 
 /**
- * A bad joiner founds a view alone if all members fall silent. No proof between two clients tells
- * which of them is at fault, so it then refuses the good masters [P-197].
+ * A joiner with a bad mount creates a view by itself if all members fall silent. A proof between
+ * two clients cannot determine which is at fault, so that joiner then rejects the good masters
+ * [P-197].
  */
 const isRefusedByBadFounder = ({ exitCode, error }: MasterOutcome, clients: number): boolean => {
   const [, root] = /shares no working lock with host host-(\d+)/.exec(error?.message ?? '') ?? [];
@@ -166,7 +175,9 @@ const outcomesOf = async (
   return outcomes;
 };
 
-/** Nothing ran that must not have run, whatever the job has come to. */
+/**
+ * Asserts that nothing ran or was published without authorization, whether or not the job finished.
+ */
 const assertSafe = (storm: Storm): void => {
   assert.equal(stormFault(storm.executions, storm.views()), null);
   assert.equal(storm.unprovedPublications()[0], undefined);
@@ -187,7 +198,10 @@ const assertComplete = (storm: Storm, items: number): void => {
 
 export interface Lie {
   readonly mode: LockMode;
-  /** False: the cluster lock stays honest, so that views can be proved and work goes on. */
+  /**
+   * If false, only the shard locks break. The lock used by proofs still works, so new views can be
+   * proved and work continues.
+   */
   readonly everywhere: boolean;
 }
 
@@ -204,8 +218,9 @@ const beginLying = (world: SimulatedWorld, { mode, everywhere }: Lie): void => {
 };
 
 /**
- * Clients that show a file rewritten in place late, and a new name at once: fresh names carry the registers,
- * and where one cannot be made, its master goes on in place.
+ * Makes clients see in-place rewrites late, but new files promptly. Masters then write each update
+ * of their state (register) to a new file, and fall back to rewriting in place if they cannot
+ * create one.
  */
 const whereRewritesAreLate = (drawn: FaultPlan, random: SeededRandom): FaultPlan => ({
   ...drawn,
@@ -228,7 +243,7 @@ const whereRewritesAreLate = (drawn: FaultPlan, random: SeededRandom): FaultPlan
 });
 
 export interface Tally {
-  /** Registers that travelled under fresh names, looked at whenever something happened. */
+  /** The number of registers found in the `fresh-name` write mode, sampled at each event. */
   fresh: number;
   completed: number;
   views: number;
@@ -265,7 +280,7 @@ export const describeTally = ({
   return `${completed} completed, ${refused} refused and resumed, ${returned} masters returned, ${badRefused} bad joiners refused, ${views} views, ${again} executions under later tokens, ${fresh} registers under fresh names; ${counts.join(', ')}`;
 };
 
-/** Throws what the storm of this seed has done that must not be done. */
+/** Simulates the storm for one seed, and throws on any violation. */
 export const strike = async (
   seed: number,
   tally: Tally,
@@ -346,7 +361,10 @@ export const strike = async (
   });
 };
 
-/** Refused, in the middle or before anything began: whoever comes next, to a quiet place, completes it. */
+/**
+ * Completes a job whose masters refused to start or to continue. Once the faults stop, new masters
+ * must be able to finish it.
+ */
 const finish = async (sky: Sky, tally: Tally): Promise<void> => {
   const { storm } = sky;
   tally.refused += 1;
@@ -359,7 +377,7 @@ const finish = async (sky: Sky, tally: Tally): Promise<void> => {
     assert.equal(exitCode, 0, `resumed: ${error?.code} ${error?.message}`);
 };
 
-/** In turns both ways of lying. */
+/** Alternates by seed between the two ways in which locks can fail to exclude. */
 export const lieOf = (seed: number, everywhere: boolean): Lie => ({
   mode: seed % 2 === 0 ? 'always-grant' : 'client-local',
   everywhere,

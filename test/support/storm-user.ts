@@ -1,8 +1,10 @@
 /**
- * A user who steers a storm of real masters and collects its garbage, and is killed at times.
+ * A simulated user who issues requests and runs `gc` during a storm (a run of real masters with
+ * many random faults). The user's commands are sometimes killed.
  *
- * Each exit status is compared with the log of requests as soon as the command has ended. Each stored
- * request is then compared with the witness of executions and with the published results.
+ * Each exit status is compared with the request log as soon as the command exits. Each stored
+ * request is then compared with the log of executions (the witness file) and with the published
+ * results.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -19,15 +21,15 @@ import { membersOf, signal, startsIn, type Fixture, type Member } from './storm-
 export const ACTIONS = ['pause', 'cancel', 'add', 'stop', 'gc', 'gc'] as const;
 export type Action = (typeof ACTIONS)[number];
 
-/** Several commands fit into a pause, so a master that ignores it is seen. */
+/** Long enough for several commands to run, so that a master that ignores the pause is detected. */
 const PAUSE_MS = 1_000;
-/** About the time of a command that needs no answer. */
+/** Roughly the duration of a command that does not wait for the masters to respond. */
 const KILL_WITHIN_MS = 800;
 const ADDED_AT_ONCE = 3;
 
 interface Asked {
   readonly isStored: boolean;
-  /** Null unless the command has ended by itself and confirmed its request. */
+  /** Null unless the command exited normally and confirmed its request. */
   readonly answer: Steering | null;
 }
 
@@ -35,18 +37,21 @@ export interface SteeredStorm {
   readonly fixture: Fixture;
   readonly members: readonly Member[];
   readonly workers: number;
-  /** Begins the next run. */
+  /** Starts the next run. */
   afterStop(): void;
 }
 
 export class StormUser {
   readonly history: string[] = [];
-  /** A stored `add` may have come after the end of the masters. */
+  /** Whether an `add` may have been stored after the masters exited. */
   mayHaveLeftWork = false;
   private readonly context: TestContext;
   private readonly storm: SteeredStorm;
   private readonly random: SeededRandom;
-  /** By the name of an input: whether it must have a result in the end, or null if either is right. */
+  /**
+   * For each input name, whether it must have a result at the end, or null if either outcome is
+   * valid.
+   */
   private readonly expected = new Map<string, boolean | null>();
   private readonly stopped: { readonly member: Member; readonly starts: number }[] = [];
 
@@ -61,7 +66,7 @@ export class StormUser {
     if (action !== 'gc') return this[action](isKilled);
     const ended = await this.run(['gc', '--yes'], isKilled);
     assert.ok(ended.signal === 'SIGKILL' || ended.status === 0, ended.stdout + ended.stderr);
-    // The lock of a killed collection would refuse the next one until it expires.
+    // The lock left by a killed `gc` would block the next one until it expired.
     if (ended.signal === 'SIGKILL')
       rmSync(join(this.storm.fixture.directory, 'gc.lock'), { recursive: true, force: true });
   }
@@ -74,7 +79,10 @@ export class StormUser {
       .filter(({ request }) => request.kind === kind).length;
   }
 
-  /** A command that is to be killed dies at a random time, or just after its commit point. */
+  /**
+   * Runs a command. If `isKilled`, kills it at a random time, or just after it has stored its
+   * request.
+   */
   private async run([command = '', ...rest]: readonly string[], isKilled: boolean): Promise<Ended> {
     const before = this.requestsOf(command);
     const words = [command, '--output', this.storm.fixture.output, '--json', ...rest];
@@ -110,7 +118,10 @@ export class StormUser {
     return startsIn(this.storm.fixture, (each) => each === who);
   }
 
-  /** A command writes to the witness a moment after its start, so each worker may add one line. */
+  /**
+   * A command logs its start with a short delay, so each worker may still add one line to the
+   * witness file.
+   */
   private assertStartsNothing(member: Member, before: number, request: string): void {
     const more = this.startsOf(member) - before;
     assert.ok(more <= this.storm.workers, `${member.who} began ${more} commands after ${request}`);
@@ -164,7 +175,7 @@ export class StormUser {
     this.mayHaveLeftWork ||= isStored && answer?.live !== true;
   }
 
-  /** `done` are the names of the inputs that have a result. */
+  /** Checks the effects of all requests. `done` lists the inputs that have a result. */
   assertEffects(done: readonly string[]): void {
     const reported = this.history.join(', ');
     for (const { member, starts } of this.stopped)

@@ -1,4 +1,7 @@
-/** A storm in the simulated world: masters whose executions are witnessed, and what happens to them. */
+/**
+ * The state of a simulated storm (a run with many random faults): its masters, and a record of
+ * every command that they execute.
+ */
 import type { SharedDirectory } from '../../src/base/ports/directory.ts';
 import { openRecord } from '../../src/base/records/envelope.ts';
 import { TRANSACTION, VIEW } from '../../src/base/records/record-kinds.ts';
@@ -24,16 +27,22 @@ export interface StormMaster {
   readonly leave: AbortController;
   readonly witness: ProofWitness;
   readonly exit: Promise<MasterExit<MasterOutcome>>;
-  /** Killed, asked to leave, or asleep for longer than the TTL: nobody to rely on. */
+  /**
+   * Whether the master was killed, asked to leave, or suspended for longer than the TTL, and so
+   * cannot be relied on to finish the job.
+   */
   isGoing: boolean;
-  /** Its mount has locks that do not work. */
+  /** Whether locks are broken on this master's mount. */
   isBad: boolean;
   hasEnded: boolean;
 }
 
 type Open = { -readonly [Key in keyof Execution]: Execution[Key] };
 
-/** Nodes of binary trees whose texts grow to `depth`, each taking its time. */
+/**
+ * The items form binary trees: each produces two children with a longer text, until the text has
+ * `depth` characters.
+ */
 const childrenOf = (text: string, depth: number): Record<string, string> =>
   text.length >= depth ? {} : { left: `${text}0`, right: `${text}1` };
 
@@ -41,7 +50,7 @@ export interface StormPlan {
   readonly depth: number;
   readonly options: Partial<MasterOptions>;
   readonly durations: SeededRandom;
-  /** Overrides what the masters measure of their reads. */
+  /** Overrides the masters' own measurement of whether reads are fast. */
   readonly readsQuickly?: boolean;
 }
 
@@ -152,7 +161,10 @@ export class Storm {
     });
   }
 
-  /** How many registers say that their frames travel under fresh names. */
+  /**
+   * The number of registers (the masters' state files) that declare the `fresh-name` write mode, in
+   * which each update is a new file.
+   */
   freshNames(): number {
     const folder = `${SHARED_ROOT}/registers`;
     const texts = (this.world.files.pristineNames(folder) ?? []).map((name) =>
@@ -161,7 +173,10 @@ export class Storm {
     return texts.filter((text) => text.includes('"uses":"fresh-name"')).length;
   }
 
-  /** Whom each token was granted to, as the transactions say that still stand. */
+  /**
+   * Maps each item and token to the master that was granted the lease, according to the
+   * transactions that still exist.
+   */
   grants(): ReadonlyMap<string, string> {
     const grants = new Map<string, string>();
     for (const path of this.world.files.paths()) {
@@ -175,7 +190,7 @@ export class Storm {
     return grants;
   }
 
-  /** Of `flockstep verify`, on what the server holds. */
+  /** Runs the checks of `flockstep verify` on the server's copy of the files. */
   audit(): Audit {
     const reader = (root: string): Readable => ({
       hostPath: (path) => `${root}/${path}`,
@@ -190,12 +205,12 @@ export class Storm {
     return this.world.files.paths().filter((path) => path.startsWith(`${OUTPUT_ROOT}/results/`));
   }
 
-  /** Who can be struck. */
+  /** The masters that are still running, and so can be hit by a fault. */
   get living(): StormMaster[] {
     return this.masters.filter(({ master, hasEnded }) => master.alive && !hasEnded);
   }
 
-  /** Whoever holds the lock of a shard at this moment. */
+  /** The masters that currently hold a shard lock. */
   holders(): StormMaster[] {
     const { files, locks } = this.world;
     const names = new Set<string>();

@@ -1,13 +1,14 @@
 /**
- * Titles of the tests that files would run, without running them: the files are imported in a process
- * of its own in which `node:test` only takes notes. Titles that loops make are seen like any other.
+ * Lists the test titles in a set of files without running the tests. The files are imported in a
+ * separate process, in which `node:test` is replaced by a stub that only records titles. This also
+ * finds titles generated in loops.
  */
 import { execFileSync } from 'node:child_process';
 
 export interface TestTitle {
   readonly file: string;
   readonly title: string;
-  /** Why it is skipped, or null. */
+  /** Why the test is skipped, or null. */
   readonly skip: string | null;
 }
 
@@ -57,7 +58,10 @@ process.stdout.write(JSON.stringify(all), () => process.exit(0));
 
 const OUTPUT_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Of compiled test files, by their paths, in the long form. */
+/**
+ * The titles in the compiled test files at these paths, including tests that run only with
+ * FLOCKSTEP_TEST_LONG=1.
+ */
 export const titlesIn = (files: readonly string[]): readonly TestTitle[] => {
   if (files.length === 0) return [];
   const words = ['--import', dataUrl(REGISTER), '--input-type=module', '--eval', COLLECT];

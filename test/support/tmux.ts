@@ -1,4 +1,4 @@
-/** Terminals that nobody sits at: sessions of a tmux server of the test's own. */
+/** Headless terminals for tests, as sessions of a private tmux server. */
 import { execFileSync, spawnSync } from 'node:child_process';
 import type { TestContext } from 'node:test';
 
@@ -6,12 +6,12 @@ export const hasTmux = spawnSync('tmux', ['-V']).status === 0;
 
 export interface Terminal {
   readonly keys: (...keys: readonly string[]) => void;
-  /** What stands on the screen, with escapes where `isRaw`. */
+  /** The text on the screen, including escape sequences if `isRaw`. */
   readonly screen: (isRaw?: boolean) => string;
-  /** Waits until the screen fits; its text. */
+  /** Waits until the screen matches `fits`, and returns its text. */
   readonly until: (fits: RegExp) => Promise<string>;
   readonly resize: (columns: number, rows: number) => void;
-  /** A format of tmux, as #{cursor_flag}. */
+  /** Expands a tmux format, such as #{cursor_flag}. */
   readonly ask: (format: string) => string;
 }
 
@@ -19,7 +19,7 @@ const TIMEOUT_MS = 60_000;
 const LOOK_MS = 100;
 let servers = 0;
 
-/** A shell in a terminal; `name` and value of its environment. */
+/** Starts a shell in a new terminal of the given size. */
 export const openTerminal = (
   context: TestContext,
   { columns, rows, cwd }: { readonly columns: number; readonly rows: number; readonly cwd: string },

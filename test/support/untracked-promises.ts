@@ -8,7 +8,8 @@ import asyncHooks, { AsyncResource, type HookCallbacks } from 'node:async_hooks'
 
 const SIMULATIONS = /\/test\/(model|calls)\/[^/]+$/;
 
-// A command that runs inside the test's process passes Node's options on to its masters.
+// Remove this preload from Node's options, or a command that runs inside the test's process would
+// pass it on to its masters.
 process.execArgv = process.execArgv.filter((option) => option !== `--import=${import.meta.url}`);
 
 if (SIMULATIONS.test(process.argv[1] ?? '')) {
@@ -19,7 +20,7 @@ if (SIMULATIONS.test(process.argv[1] ?? '')) {
         if (resource instanceof AsyncResource) init?.(id, type, trigger, resource);
       },
     });
-  // The runner keeps the function that it finds while it loads.
+  // The runner captures `createHook` when it loads, so the original can be restored afterwards.
   await import('node:test');
   asyncHooks.createHook = createHook;
 }

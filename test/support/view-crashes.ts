@@ -1,6 +1,6 @@
 /**
- * A job whose views change under crashes: masters join, leave and are killed, and whoever proposes
- * the next view is killed at a chosen file act of that transition.
+ * A job for testing crashes during view changes. Masters join, leave and are killed, and the master
+ * that proposes the next view is killed at a chosen file operation ("act") of that change.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
@@ -27,26 +27,32 @@ import { command } from './command.ts';
 
 const MASTER = fileURLToPath(new URL('view-master.js', import.meta.url));
 /**
- * So long that no living master is dropped or overtaken as the proposer. A killed one is found
- * sooner, because its process is gone (P-172).
+ * Long enough that no live master is dropped or replaced as the proposer. A killed master is
+ * detected sooner, because its process is gone (P-172).
  */
 const TTL_MS = 30_000;
 const TIMEOUT_MS = 90_000;
-/** Nobody waits for a lock that a dead master's helper still holds for longer than this. */
+/**
+ * How long a lock call is delayed. This bounds the wait for a lock that a dead master's helper
+ * process still holds.
+ */
 const HELD_MS = 4_000;
 
-/** What makes the next view necessary. */
+/** The event that triggers the view change. */
 export type Kind = 'join' | 'leave' | 'evict' | 'new root';
 
 export interface Strike {
   /**
-   * A rule of the shim without its effect: `CALL WHEN PATH`, where N stands for the number of the next
-   * view. Of `flock` and `unlock`, which a process of its own does: the master is killed while the call
-   * lasts, before it takes effect.
+   * A rule for the fault shim (a preloaded library that injects faults), without its effect:
+   * `CALL WHEN PATH`, where N stands for the number of the next view. `flock` and `unlock` run in a
+   * helper process, so these calls are delayed, and the master is killed before they take effect.
    */
   readonly act: string;
   readonly phase: 'before' | 'half' | 'after';
-  /** The transition may have no such act, so the wait for it ends soon after the transition. */
+  /**
+   * Set if the view change may not include this operation. The test then stops waiting for it soon
+   * after the change.
+   */
   readonly mayMiss?: boolean;
 }
 
@@ -60,7 +66,7 @@ export class ViewJob {
   readonly fixture: Fixture;
   private readonly context: TestContext;
   private readonly shim: Shim;
-  /** In the order of their ranks. */
+  /** The live members, ordered by rank. */
   private living: Member[] = [];
   private readonly everybody: Member[] = [];
   private readonly gone: Member[] = [];
@@ -105,7 +111,10 @@ export class ViewJob {
     return member;
   }
 
-  /** All of these and nobody else are the newest view, it is proved, and one of them works in it. */
+  /**
+   * Waits until the newest view has exactly these members, its lock is proved, and one of them has
+   * started a command in it.
+   */
   private async stands(members: readonly Member[], what: string): Promise<void> {
     const wanted = pidsOf(members);
     const names = new Set(members.map(({ who }) => who));
@@ -138,20 +147,20 @@ export class ViewJob {
     this.gone.push(member);
   }
 
-  /** Sets the rule by which `proposer` dies. */
+  /** Installs the shim rule that kills `proposer`. */
   private arm(proposer: Member, { act, phase }: Strike): void {
     const [call = '', when = '', path = ''] = act.replaceAll('N', `${this.newest + 1}`).split(' ');
     const isLock = path.endsWith('.lock') || path.startsWith('/cluster.');
     const effect = isLock ? `delay ${HELD_MS}` : `kill ${phase}`;
     const program = isLock ? '' : 'view-master';
-    // A process counts what fits a rule by its text, so no text comes twice.
+    // The shim counts matching calls per rule text, so pad each rule with spaces to make it unique.
     const gap = ' '.repeat((this.armed += 1));
     this.shim.alone(this.rulesOf(proposer), [`${call} ${effect} ${when} ${path}${gap}${program}`]);
   }
 
   /**
-   * The proposer of a transition dies at that act; who is left makes the next view and works in it.
-   * False: nobody died, because there was no such act.
+   * Triggers a view change and kills its proposer at `point`. The survivors must create the next
+   * view and work in it. Returns false if the operation never occurred, so the proposer survived.
    */
   async strike(kind: Kind, point: Strike): Promise<boolean> {
     await this.fill(kind === 'join' ? 2 : 3);
@@ -182,7 +191,7 @@ export class ViewJob {
     return died;
   }
 
-  /** True once the proposer is dead; false when the transition is over without that. */
+  /** Resolves to true once the proposer is dead, or to false if it survives the view change. */
   private async fate(
     proposer: Member,
     before: number,
@@ -216,7 +225,10 @@ export class ViewJob {
     return startsIn(this.fixture, (who, number) => names.has(who) && number >= view) > 0;
   }
 
-  /** The rest of the work, at full speed: everybody left ends well, and nothing is missing or double. */
+  /**
+   * Finishes the job at full speed, and checks that all remaining masters succeed and that no
+   * result is missing or duplicated.
+   */
   async complete(): Promise<string> {
     const { fixture } = this;
     writeFileSync(`${fixture.witness}.hurry`, '');

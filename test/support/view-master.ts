@@ -1,8 +1,10 @@
 /**
- * One master that joins a job on a real directory, as if it were a client of its own, so that every
- * view has a lock to prove: node view-master.js '{"dir":…,"output":…,"input":…,"client":"a",…}'
+ * A master that joins a job on a real directory. It poses as a separate client, so that every view
+ * must prove the lock.
  *
- * TERM asks it to leave. Ends with its outcome's exit code, and tells the outcome as JSON.
+ *   node view-master.js '{"dir":…,"output":…,"input":…,"client":"a",…}'
+ *
+ * SIGTERM asks it to leave. It prints its outcome as JSON, and exits with the outcome's exit code.
  */
 import { runAsClient, type Dirs } from './synthetic-client.ts';
 

@@ -3,8 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 const COSTLY_PAUSE_MAX_MS = 200;
 
 /**
- * The limit is generous, because it only matters when a test fails. A costly condition, such as one
- * that reads a job, is asked less often, so that it leaves the processors to the job.
+ * Polls until `condition` holds. The time limit is generous, because it matters only when a test
+ * fails. An expensive condition, such as one that reads a job, is polled less often, to leave CPU
+ * time for the job.
  */
 export const waitUntil = async (
   condition: () => boolean | Promise<boolean>,

@@ -1,4 +1,7 @@
-/** Jobs for the tests of `flockstep why`: masters started one by one, and what the command says of them. */
+/**
+ * Helpers for testing `flockstep why`: they start a job's masters individually, and query `why`
+ * about them.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,13 +13,13 @@ import { command } from './command.ts';
 
 export interface WhyJob {
   readonly masters?: number;
-  /** How many of them are started; all. */
+  /** How many of the masters are actually started. Defaults to all. */
   readonly started?: number;
   readonly more?: readonly string[];
   readonly command: readonly string[];
-  /** Of each rank. */
+  /** Environment variables for each rank. */
   readonly environments?: readonly Record<string, string>[];
-  /** Of each rank; this one. */
+  /** The host name for each rank. Defaults to this host. */
   readonly hosts?: readonly string[];
 }
 
@@ -57,7 +60,7 @@ export const startJob = (context: TestContext, fixture: Fixture, job: WhyJob): R
   return running;
 };
 
-/** What `why` says, as a program reads it. */
+/** Runs `why --json`, and returns its validated output. */
 export const whyOf = async (
   context: TestContext,
   dir: string,
@@ -75,7 +78,10 @@ export const whyOf = async (
   return record;
 };
 
-/** Asks until `why` gives this main cause, and returns its last answer if it never does. */
+/**
+ * Repeats `why` until it reports `cause` as the main cause. Returns its last answer, also on
+ * timeout.
+ */
 export const whyOnce = async (context: TestContext, dir: string, cause: string): Promise<Why> => {
   const untilMs = performance.now() + 60_000;
   for (;;) {
@@ -85,20 +91,23 @@ export const whyOnce = async (context: TestContext, dir: string, cause: string):
   }
 };
 
-/** A command that tells who runs it, takes its time and prints its input. Root's never ends. */
+/**
+ * A command that logs its master's rank, sleeps briefly and prints its input. On the root master,
+ * it hangs.
+ */
 export const busy = ({ path }: Fixture): string[] => {
   const script = `echo "begin $WHO" >>"${join(path, 'marks')}"; [ $WHO = 0 ] && sleep 3600; sleep 0.5; cat "$1"`;
   return ['sh', '-c', script, 'sh', '{}'];
 };
 
-/** Both masters are at work. */
+/** Waits until both masters have started a command. */
 export const areBoth = (fixture: Fixture): Promise<void> =>
   waitUntil(
     () => ['begin 0', 'begin 1'].every((mark) => fixture.executions().includes(mark)),
     'both masters to be at work',
   );
 
-/** So many commands have begun. */
+/** Waits until `count` commands have started. */
 export const haveBegun = (fixture: Fixture, count: number): Promise<void> =>
   waitUntil(
     () => fixture.executions().filter((line) => line.startsWith('begin')).length >= count,
@@ -110,7 +119,7 @@ export const pidOf = ({ child }: Running): number => {
   return child.pid;
 };
 
-/** Files of the locks that masters take for transactions. */
+/** The lock files that masters use for ledger transactions. */
 export const lockFilesIn = (dir: string): string[] =>
   readdirSync(join(dir, 'epochs')).flatMap((epoch) => {
     const locks = join(dir, 'epochs', epoch, 'locks');

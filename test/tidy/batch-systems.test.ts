@@ -1,4 +1,7 @@
-/** What differs between batch systems stays behind `BatchSystem` (docs/CONTRIBUTING.md). */
+/**
+ * Checks that the differences between batch systems stay behind the `BatchSystem` interface
+ * (docs/CONTRIBUTING.md).
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { findCycle } from './cycles.ts';
 import { projectFiles, projectRoot } from './files.ts';
 
-/** A file imports only from its own folder and from folders that stand before it here. */
+/** A file may import only from its own directory and from directories listed before it here. */
 const GROUPS: Readonly<Record<string, string>> = {
   python: '',
   base: 'strings errors records ports async mounts template',
@@ -20,18 +20,24 @@ const GROUPS: Readonly<Record<string, string>> = {
   testing: 'sim faults',
 };
 
-/** Files that lie directly in a group come after its folders. */
+/** Files at the top level of a group come after its subdirectories. */
 const ORDER = Object.entries(GROUPS).flatMap(([group, folders]) => [
   ...(folders.match(/\w+/g) ?? []).map((folder) => `src/${group}/${folder}/`),
   `src/${group}/`,
 ]);
 
-/** This code also runs in the simulation, so it reaches the host through ports alone. */
+/**
+ * This code also runs in the simulation, so it may access the host only through the interfaces in
+ * base/ports.
+ */
 const PORTABLE =
   /^src\/(base|coordinator|runner|testing\/sim|library\/(client|agent)|display\/(text|html))\//;
 const PORTABLE_MODULES = /^node:(async_hooks|crypto|events|os|path|util|vm|zlib)$/;
 
-/** The clock, the timers and the randomness of the host, which one seed would not repeat. */
+/**
+ * Matches uses of the host's clock, timers and randomness, which a simulation could not reproduce
+ * from its seed.
+ */
 const UNSEEDED = new RegExp(
   [
     /\bDate\.now\b|\bDate\b(?!\.|\(\w)|(?<![.\w])(performance|process|globalThis)\b\s*[.[]/,
@@ -43,7 +49,7 @@ const UNSEEDED = new RegExp(
 );
 const SEEDED_FILE = /^src\/(base|coordinator|runner)\//;
 
-/** Pure code does not wait either. */
+/** Files that must be pure, which also rules out `async` and `await`. */
 const PURE_FILE = /^src\/base\/(?!ports\/|async\/)|\/rules\//;
 const WAITING = /\b(await|async)\b/;
 

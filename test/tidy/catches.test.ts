@@ -1,4 +1,7 @@
-/** A handler that does not look at its error would also swallow a programming error. */
+/**
+ * Checks that every error handler inspects its error. Otherwise it would also swallow programming
+ * errors.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

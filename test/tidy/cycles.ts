@@ -1,4 +1,7 @@
-/** The first cycle that `next` leads into from any of `nodes`, or an empty list. */
+/**
+ * Returns the first cycle reachable from any of `nodes`, or an empty list. `next` gives a node's
+ * successors.
+ */
 export const findCycle = (nodes: Iterable<string>, next: (node: string) => string[]): string[] => {
   const finished = new Set<string>();
   const visit = (node: string, path: string[]): string[] => {

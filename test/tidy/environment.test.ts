@@ -1,4 +1,7 @@
-/** docs/reference/environment.md against the variables that the source gives to a user's commands. */
+/**
+ * Checks that docs/reference/environment.md lists the variables that the source sets for a user's
+ * commands.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +9,10 @@ import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
 
 const VARIABLE = /\b(?:FLOCKSTEP_|SYMCC_)[A-Z_]*[A-Z]\b/g;
-/** These folders name options, the variables of --notify, or variables of flockstep's own tools. */
+/**
+ * The variables in these paths are not set for items: they are options, belong to --notify, or are
+ * for flockstep's own tools.
+ */
 const NOT_FOR_ITEMS =
   /^src\/((frontends|library\/options|display\/monitoring|host\/loader|testing)\/|host\/process\/(thread-pool|rank-variables|preloads))/;
 

@@ -1,4 +1,7 @@
-/** What an editor shows for the exports of the package, as the compiler reads it from the shipped types. */
+/**
+ * Checks the documentation that an editor shows for the package's exports, by reading the shipped
+ * type declarations with the compiler.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The rows of test/fault/field-reports.md and the rows that test titles cite are the same. */
+/** Checks that test titles cite exactly the rows listed in test/fault/field-reports.md. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

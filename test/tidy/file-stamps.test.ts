@@ -1,4 +1,7 @@
-/** Only host/fs/file-stamp.ts and its twin in Python read the fields by which files and their versions are told apart. */
+/**
+ * Checks that only host/fs/file-stamp.ts and its Python counterpart read the `stat` fields that
+ * identify a file and its version (its "stamp").
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +9,7 @@ import { test } from 'node:test';
 import { projectFiles, projectRoot } from './files.ts';
 
 const FIELD = /\b(ino|[mc]timeNs|ctimeMs)\b|\.[mc]time\b|\.st_(ino|[mc]time)|\bget[mc]time\b/;
-/** `mtimeMs` may give an age or an order, but neither a key nor an equality. */
+/** `mtimeMs` may be used for ages and ordering, but not in a key or an equality test. */
 const TIME_AS_STAMP = /\$\{[^}]*mtimeMs|mtimeMs\)* [!=]==|[!=]== [\w.?(]*mtimeMs/;
 
 const ALLOWED = [
@@ -15,12 +18,12 @@ const ALLOWED = [
   'src/host/fs/mount/facts.ts',
   // Identifies the Node binary and a bundle on this host, before any bundle is loaded.
   'src/host/loader/code-cache.ts',
-  // Looks a file up in /proc/locks, and lies below `fs`.
+  // Looks up a file in /proc/locks, and the layering rules forbid it to import from host/fs.
   'src/host/process/process-facts.ts',
   'src/python/flockstep/_file_stamp.py',
   // Compares the files that the clients of one NFS server have opened.
   'src/python/flockstep/mpi/_rank/files/mounts.py',
-  // Recognizes an inherited pipe, which lies on no shared file system.
+  // Recognizes an inherited pipe, which is never on a shared file system.
   'src/python/flockstep/mpi/_rank/handover.py',
 ];
 

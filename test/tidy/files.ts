@@ -1,10 +1,10 @@
-/** The project's own files, for the tests that look at its text. */
+/** Lists the project's own files, for tests that inspect the source text. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Compiled tests lie below dist/test/tidy. */
+/** The repository root. This file runs from dist/test/tidy. */
 export const projectRoot = fileURLToPath(new URL('../../..', import.meta.url)).replace(/\/$/, '');
 
 const SKIPPED = new Set(['node_modules', 'dist', '.git', 'coverage', 'flockstep-out']);
@@ -16,7 +16,10 @@ const walk = (directory: string): string[] =>
     return entry.isDirectory() ? walk(path) : [path];
   });
 
-/** What git knows or would add; without git, everything but build results. Paths from the root. */
+/**
+ * The files that git tracks or would add, relative to the root. Without git, all files except build
+ * output.
+ */
 export const projectFiles = (): string[] => {
   try {
     const listed = execFileSync(

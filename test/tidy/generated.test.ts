@@ -1,4 +1,4 @@
-/** What is generated agrees with what it is generated from. */
+/** Checks that generated files are up to date with their sources. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

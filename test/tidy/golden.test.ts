@@ -1,4 +1,4 @@
-/** test/golden holds no file that a deleted or renamed test file left behind. */
+/** Checks that test/golden has no files left over from deleted or renamed tests. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

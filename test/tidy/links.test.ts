@@ -1,4 +1,7 @@
-/** The links of the repository. installed.test.ts and standalone.test.ts follow those that are shipped. */
+/**
+ * Checks the Markdown links in the repository. installed.test.ts and standalone.test.ts check the
+ * links in the shipped packages.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

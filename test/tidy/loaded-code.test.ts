@@ -1,4 +1,4 @@
-/** What the shipped bundles hold, according to their source maps. */
+/** Checks which modules the shipped bundles contain, according to their source maps. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
@@ -31,10 +31,10 @@ const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): 
 };
 
 const EXPLORATION = /^(runner\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
-/** The part of a batch system that gives signals their meaning is needed (systems/enclosing.ts). */
+/** Excludes systems/enclosing.ts, which is needed to interpret a batch system's signals. */
 const BATCH_SYSTEMS =
   /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|lsf|grid-engine))\.ts/;
-/** A master reads its own results, to find those that are lost. */
+/** Excludes the code that reads results, which a master needs in order to find lost ones. */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
 const COMMANDS = /^host\/(workers\/(pool|host-process)|inputs\/paths\/dependencies)\.ts/;
 const CHANGES = /^runner\/changes\/(judgement|declared-owners)\.ts/;

@@ -1,4 +1,4 @@
-/** What the package carries with it. */
+/** Checks the contents of the npm package. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -75,7 +75,7 @@ test('the prepare script builds only if development dependencies are installed',
   }
 });
 
-/** Programs that a job starts, and the files beside them that they load at once. */
+/** The programs that a job starts, each with the sibling files that it loads at startup. */
 const PROGRAMS: Readonly<Record<string, readonly string[]>> = {
   'commands/all.js': ['./signals.js', './threads.js'],
   'commands/masters.js': ['./signals.js', './threads.js'],
@@ -93,7 +93,8 @@ test('each program that a job starts is bundled into a single file for fast star
     const text = readFileSync(join(projectRoot, 'dist/src', program), 'utf8');
     const loaded = [...text.matchAll(/\brequire\(\s*"(\.[^"]+)"/g)].map(([, name = '']) => name);
     assert.deepEqual([...new Set(loaded)].sort(), expected, program);
-    // The loader reads it as Latin-1. esbuild escapes strings, but not regular expressions.
+    // The loader reads the bundle as Latin-1, so it must be ASCII. esbuild escapes other characters
+    // in strings, but not in regular expressions.
     assert.equal(/\P{ASCII}.*/u.exec(text)?.[0], undefined, `${program} is ASCII`);
   }
 });

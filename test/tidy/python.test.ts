@@ -1,4 +1,7 @@
-/** The rules for the product's Python that flake8 and mypy (`npm run lint`) do not check. */
+/**
+ * Enforces the rules for flockstep's Python code that flake8 and mypy (`npm run lint`) do not
+ * check.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The sets of test files, and what the reporter adds to Node's runner. */
+/**
+ * Tests how test files are grouped into sets, and the features that our reporter adds to Node's
+ * test runner.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Each shape in schemas/ is written once, and no schema that other programs read changes unnoticed. */
+/**
+ * Checks that no structure in schemas/ is defined twice, and that no public schema changes
+ * unnoticed.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
@@ -7,7 +10,10 @@ import { test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { projectRoot } from './files.ts';
 
-/** Change a digest only after reading the schema's diff: a published field is a promise. */
+/**
+ * Update a digest only after reviewing the schema's diff, because other programs rely on published
+ * fields.
+ */
 const PUBLISHED: Readonly<Record<string, string>> = {
   'agent-message': '73fd7e8d92546e08d1b6727ed6b8e7fe02ca73be79db5c6b02f7ac12a1632718',
   'agent-request': '52183b2898cd5255a3a00912eb3c1cca05ef622dd5f97a03aa42555fee21e336',
@@ -17,7 +23,7 @@ const PUBLISHED: Readonly<Record<string, string>> = {
   status: 'dd549446e2f0967fbcb261a63028f225ae89f535bc702232966294dda03cbd3b',
 };
 
-/** Shorter blocks, such as a list of strings with its limits, are equal by coincidence. */
+/** Shorter blocks, such as a list of strings with its limits, can be identical by coincidence. */
 const BLOCK_CHARACTERS_MIN = 200;
 const CONSECUTIVE_PROPERTIES_MIN = 6;
 
@@ -35,7 +41,7 @@ const sources = ['shared.json', ...schemaNames().map(sourceOf)];
 const isObject = (value: unknown): value is Record<string, unknown> =>
   typeof value === 'object' && value !== null;
 
-/** Equal for two blocks that differ only in descriptions and in the order of keys. */
+/** A canonical form of a block that ignores descriptions and key order. */
 const shapeOf = (block: unknown): string =>
   JSON.stringify(block, (key, value: unknown) => {
     if (key === 'description' && typeof value === 'string') return undefined;
@@ -43,7 +49,9 @@ const shapeOf = (block: unknown): string =>
     return Object.fromEntries(Object.entries(value).toSorted(([a], [b]) => (a < b ? -1 : 1)));
   });
 
-/** Yields each sizeable schema and each run of properties in `node`, with its path. */
+/**
+ * Yields each sizeable schema and each sequence of consecutive properties in `node`, with its path.
+ */
 function* blocksOf(node: unknown, path: string): Generator<[shape: string, path: string]> {
   if (!isObject(node)) return;
   const shape = shapeOf(node);

@@ -1,4 +1,7 @@
-/** Every row of the slot table has its tests (test/calls/slot-conformance.md). */
+/**
+ * Checks that every row of the RPC slot conformance table has tests
+ * (test/calls/slot-conformance.md).
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The project's text: line lengths, references to files, and leftovers. */
+/**
+ * Checks the project's text files for long lines, broken file references and leftover to-do
+ * markers.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ const TOO_LONG = /^.{121}/;
 
 const LEFTOVERS = /\b(FIXME|TODO|XXX)\b/;
 
-/** The one file that has to name what it looks for. */
+/** This file is exempt, because it must contain the patterns that it searches for. */
 const SELF = 'test/tidy/text.test.ts';
 
 const lines = (path: string): string[] =>

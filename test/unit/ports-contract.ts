@@ -1,9 +1,11 @@
 /**
- * What every implementation of the ports must do, whether its files are real or simulated. Both
- * worlds run this one suite, so that what is proved in the simulation holds for the real thing.
+ * Contract tests for the ports, the interfaces through which a master uses files, locks and time.
+ * The real and simulated implementations both run this suite, so that findings from the simulation
+ * also hold for real files.
  *
- * Each case gets two subjects: two processes' worth of ports on one shared directory, as different
- * clients where the world can have them. Reads of what the other wrote are awaited (`eventually`).
+ * Each case gets two subjects, which are the ports of two processes on one shared directory. They
+ * act as different clients if the implementation supports that. A subject polls with `eventually`
+ * for what the other has written.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -25,11 +27,14 @@ export interface ContractSubject {
 export interface ContractSubjects {
   readonly first: ContractSubject;
   readonly second: ContractSubject;
-  /** No other client reads registers, which then keep their length. */
+  /**
+   * True if no other client reads the registers (the masters' state files). Their length then stays
+   * constant.
+   */
   readonly readHereAlone?: boolean;
 }
 
-/** Makes two subjects on a fresh directory, runs the body, and cleans up after it. */
+/** Creates two subjects on a new directory, runs `body`, and cleans up. */
 export type ContractFactory = (
   body: (subjects: ContractSubjects) => Promise<void>,
 ) => Promise<void>;

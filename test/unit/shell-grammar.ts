@@ -1,10 +1,13 @@
-/** A grammar of shell scripts with placeholders. Each script knows what it must print. */
+/** A grammar for generating shell scripts with placeholders, each with its expected output. */
 import * as fc from 'fast-check';
 
-/** Stands for the name in what a script must print. */
+/** Stands for the substituted file name in a script's expected output. */
 export const NAME = '\0';
 
-/** Which names must not be refused: all, those with spaces and quotes, only plain ones, or none. */
+/**
+ * Which file names a script must accept: every name (`all`), names with spaces and quotes
+ * (`ordinary`), only plain names (`plain`), or none in particular (`some`).
+ */
 export const TAKES = { all: 2, ordinary: 1, plain: 0, some: -1 } as const;
 
 export interface Script {
@@ -13,7 +16,10 @@ export interface Script {
   readonly takes: number;
 }
 
-/** A word, its value, and the names that it takes. The script sets `p` to `p_`. */
+/**
+ * Each entry has a shell word, its value, and optionally its `TAKES` level. The script sets `p` to
+ * `p_`.
+ */
 const WORDS: readonly (readonly [string, string, number?])[] = [
   ['{}', NAME],
   ['"{}"', NAME],
@@ -75,11 +81,11 @@ const PLAIN_IN_BASH = [
   `: &>o_W; for v in o_*; do ${SHOW} "\${v#o_}"; done; rm o_*`,
   `eval "printf '<%s>' $(printf %q W)"`,
 ];
-/** Statements that print the word too, but may refuse hostile names. */
+/** Statements that also print the word, but for which hostile names may be rejected. */
 const LIMITED = [`\${none:-printf} '<%s>' W`];
 const LIMITED_IN_BASH = [`a=(); a+=([2]=W); ${SHOW} "\${a[@]}"`, `set -- {W,x}; ${SHOW} "$1"`];
 
-/** Statements that evaluate the word W. Their output does not count. */
+/** Statements that evaluate the word W as code. Their output is ignored. */
 const HAZARDS = [
   ': $((W))',
   ': $((1 + $(echo W)))',
@@ -212,12 +218,12 @@ const HAZARDS_IN_BASH = [
   'bash -e <(echo : W)',
   'env bash -o pipefail <(echo : W)',
   'exec 3<<<": "W; sh <&3',
-  // cat waits for the substituted shell.
+  // The pipe to cat makes the script wait for the shell in the process substitution.
   '{ echo : W > >(sh); } | cat',
   '{ echo : W | tee >(sh); } | cat',
 ];
 
-/** Statements with their own placeholders, what they print, and the names that they take. */
+/** A statement with its own placeholders, its expected output, and optionally its `TAKES` level. */
 type Whole = readonly [string, string, number?];
 const WHOLE: readonly Whole[] = [
   ['cat <<EOF\n{}\nEOF\n:', `${NAME}\n`],
@@ -332,7 +338,10 @@ const nested = (shell: string, depth: number): fc.Arbitrary<Script> => {
 export const scriptsFor = (shell: 'dash' | 'bash'): fc.Arbitrary<Script> =>
   nested(shell, 3).map((script) => ({ ...script, text: `export p=p_; ${script.text}` }));
 
-/** Each statement that evaluates a word, with the placeholder as that word and in its output. */
+/**
+ * Every statement that evaluates a word, in two variants: the word is the placeholder itself, or a
+ * command substitution that prints it.
+ */
 export const hazardsFor = (shell: 'dash' | 'bash'): Script[] =>
   [...HAZARDS, ...(shell === 'bash' ? HAZARDS_IN_BASH : [])].flatMap((form) =>
     ['{}', '"$(printf %s {})"'].map((word) => ({

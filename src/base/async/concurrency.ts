@@ -1,9 +1,15 @@
-/** Loops whose iterations overlap, with the results and the error that a plain loop would have. */
+/**
+ * Concurrent loops that return the same results, and throw the same error, as a sequential loop
+ * would. The work is spread over lanes, each of which runs one iteration at a time.
+ */
 import type { Concurrency } from '../ports/concurrency.ts';
 
 type Work<T> = (value: T, index: number) => Promise<void> | void;
 
-/** Most items have a single file or a local disk, and should not pay for lanes that they cannot use. */
+/**
+ * Whether more than one iteration can run at once. Most loops cover a single file or are limited to
+ * one lane (on a local disk), and skip the overhead of managing lanes.
+ */
 const canOverlap = (values: Iterable<unknown>, concurrency: Concurrency): boolean =>
   concurrency !== 1 && !(Array.isArray(values) && values.length <= 1);
 

@@ -61,8 +61,9 @@ const EXPIRED: unique symbol = Symbol('expired');
 const IMMEDIATE_TURNS = 32;
 
 /**
- * The last part of a wait, up to this long, is a separate sleep. If the process is suspended during
- * the first part, the operation still has time to finish after it resumes.
+ * A timeout is split into two sleeps, and this is the maximum length of the second. If the process
+ * is suspended during the first sleep, the operation still has time to finish after the process
+ * resumes.
  */
 const LAST_WAIT_MS_MAX = 1_000;
 

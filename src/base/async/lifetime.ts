@@ -34,8 +34,9 @@ export class Lifetime {
   }
 
   /**
-   * Wraps a Wakeup so that it blocks after `end()`. A closed Wakeup returns from every wait
-   * immediately, which would make a loop around it spin.
+   * Wraps a `Wakeup` (the object on which a master waits between polls) so that its waits block
+   * after `end()`. A closed `Wakeup` returns from every wait immediately, which would make a
+   * polling loop spin.
    */
   wakeup(wakeup: Wakeup): Wakeup {
     return {
@@ -50,7 +51,7 @@ export class Lifetime {
   }
 
   async #sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
-    // Any number of sleepers may wait for one signal.
+    // Disable the listener limit, because any number of sleeps may share one signal.
     if (signal !== undefined) setMaxListeners(0, signal);
     if (!this.#hasEnded) {
       const timer = new AbortController();

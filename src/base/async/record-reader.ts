@@ -1,7 +1,7 @@
 /**
- * Reads sealed records (JSON files that include their own digest) by name. A client may see a name
- * late, or see it before its content, so the readers wait for a bounded time. A record that stays
- * unreadable throws E_RECORD and is never skipped.
+ * Reads sealed records (JSON files that include their own digest) by name. On a shared file system,
+ * a new file may become visible late or appear empty at first, so these functions wait for a
+ * bounded time. If a record stays unreadable, they throw E_RECORD instead of skipping it.
  */
 import { FlockstepError, hasCode } from '../errors/errors.ts';
 import {
@@ -143,7 +143,7 @@ const pollRecord = async <T extends { digest: string }>(
   }
 };
 
-/** Like `listFresh`, with retries. An absent directory has no names. */
+/** Like `listFresh`, with retries. Returns an empty list if the directory does not exist. */
 export const listWithRetry = async (
   directory: Pick<SharedDirectory, 'listFresh'>,
   path: string,

@@ -146,7 +146,10 @@ export class RetryPolicy {
     return this.#options.clock;
   }
 
-  /** `sinceMs` is the start of the first of `failures` consecutive failed tries. */
+  /**
+   * Whether to try again after `failures` consecutive failures. `sinceMs` is the time at which the
+   * first of them started.
+   */
   shouldRetry(error: unknown, sinceMs: number, failures: number): boolean {
     const { clock, memberTtlMs, signal } = this.#options;
     const lastedMs = clock.now() - sinceMs;
@@ -261,7 +264,8 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   seal: true,
   sealStored: true,
   upgradeStage: true,
-  // The commit path retries these itself, because each try needs a valid proof.
+  // The commit code retries these two itself, because it must check before each try that the lock
+  // proof is still valid.
   publish: false,
   publishFailure: false,
   settle: true,

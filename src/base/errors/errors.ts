@@ -270,9 +270,9 @@ export const knownCode = (code: string): ErrorCode =>
 const BRAND: unique symbol = Symbol.for('flockstep.error') as never;
 
 /**
- * The keys of `FlockstepError.details` that code may branch on. To add one, declare it here and
- * write it with `satisfies DeclaredDetails`. Read it as `details.key`, which compiles only for a
- * declared key.
+ * The keys of `FlockstepError.details` that code may branch on. To add a key, declare it here, and
+ * use `satisfies DeclaredDetails` where the error is created. Read it as `details.key`, which
+ * compiles only for a declared key.
  */
 export interface DeclaredDetails {
   /** The file that the error is about. */
@@ -293,7 +293,7 @@ export interface DeclaredDetails {
   /** What happened to a job while it was being followed. */
   readonly job?: 'removed' | 'replaced';
   /**
-   * For E_INTERRUPTED during startup, the step that the master had not yet reached, such as "work
+   * For E_INTERRUPTED during startup, the point that the master had not yet reached, such as "work
    * began".
    */
   readonly stoppedBefore?: string;
@@ -354,7 +354,8 @@ export class FlockstepError extends Error {
   constructor(
     code: ErrorCode,
     message: string,
-    // Not `ErrorDetails`, because a user's program may give any key any value.
+    // `details` is not typed as `ErrorDetails`, because a user's program may give any key any
+    // value.
     options: { details?: Record<string, unknown>; cause?: unknown } = {},
   ) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });

@@ -1,9 +1,9 @@
 /**
  * Deliberate bugs that a test can switch on, to show that the test would catch them.
  *
- * No option or environment variable enables them. Only code that is loaded before the program can
- * (test/support/inject-faults.ts). The list is stored on `globalThis`, because a bundled program
- * shares no modules with that code.
+ * No option or environment variable enables them. They can only be enabled by code that is
+ * preloaded before the program (test/support/inject-faults.ts). The list is stored on `globalThis`,
+ * because a bundled program shares no modules with that code.
  */
 export type FaultPoint =
   | 'create-once-replaces'

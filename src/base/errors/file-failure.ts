@@ -18,7 +18,9 @@ export type RetryDecision = 'again' | 'give-up';
  */
 const RETRY_SHARE_OF_TTL = 0.8;
 
-/** Errors of the connection to a server, and momentary errors of the server. */
+/**
+ * Errors caused by a failed connection to the file server, or by a temporary problem on the server.
+ */
 const SERVER_ERRNOS = [
   'EIO',
   'ESTALE',

@@ -156,8 +156,8 @@ const general: Reader = ({ options }) => [
 ];
 
 /**
- * Whether the type is FUSE-based. The type only suggests that locks are local (`likelyOfMount`); a
- * probe confirms it (`lock-kept-here`).
+ * Whether the file system type is FUSE-based. That alone only suggests that locks are host-local
+ * (see `likelyOfMount`). The diagnosis `lock-kept-here`, which comes from a probe, confirms it.
  */
 export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
 

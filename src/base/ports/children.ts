@@ -1,7 +1,8 @@
 /**
  * The interface for handling an exploration's children (the inputs that the executor generates) on
  * the worker's host: where they are written, and how their coverage is measured. Files are handled
- * in named batches. Nothing here writes to the shared file system.
+ * in named batches. A file that crashes the target is examined, that is, run again to classify the
+ * crash. Nothing here writes to the shared file system.
  */
 import type { CrashExamination, SanitizerCrash } from '../records/exploration/bugs.ts';
 import type { Finding, Measurement } from '../records/exploration/features.ts';
@@ -19,8 +20,8 @@ export interface LocalFile {
   /** Set if the file is a stored crash. An inconclusive examination then leaves it `unexamined`. */
   readonly isStored?: true;
   /**
-   * The environment variables recorded with the stored crash. The examination tries them before
-   * this run's.
+   * The environment variables recorded with the stored crash. The examination tries them first, and
+   * then the current run's variables.
    */
   readonly variables?: readonly string[];
 }
@@ -50,7 +51,7 @@ export interface Batch {
 /** The reason why the files could not be measured. */
 export interface Unmeasured {
   readonly failed: string;
-  /** See `CommandResult.isOfHost`. */
+  /** Set if the host caused the failure. See `CommandResult.isOfHost`. */
   readonly isOfHost?: true;
 }
 

@@ -26,17 +26,25 @@ export interface RegisterWriter {
    * Writes one line (exactly `capacity` bytes, ending in a newline) into slot `sequence % 2`. If
    * another client may read the file, also sets its length to `2 * capacity + sequence % 32`, so
    * that the length changes with every write. Synchronous, and synced if the mount needs it. Throws
-   * a store error.
+   * a `storeError`.
    *
-   * With `inBurst`, it may send more bytes to save a request. The file's content is the same.
+   * `inBurst` is a hint that writes are following each other quickly. The writer may then rewrite
+   * more of the file than the one line, if that saves a request to the server. The resulting
+   * content is the same.
    */
   write(line: Uint8Array, sequence: number, inBurst?: boolean): void;
   close(): void;
 }
 
-/** A file that is read from its server, past the client's cache. It stays open from its first read. */
+/**
+ * A file that is read directly from the server, bypassing the client's cache. It is opened on the
+ * first read and then stays open.
+ */
 export interface DirectFile {
-  /** Exactly `length` bytes, or null after any failure; `readFresh` then gives the reason. */
+  /**
+   * Returns exactly `length` bytes, or null on any failure. Call `SharedDirectory.readFresh` to get
+   * the reason for a failure.
+   */
   read(offset: number, length: number): Uint8Array | null;
   /** Like `read`, without blocking. Only one read may be in progress. */
   readInPool(offset: number, length: number): Promise<Uint8Array | null>;
@@ -71,14 +79,15 @@ export type FileReading =
       readonly ageMs?: number;
     }
   | { readonly kind: 'absent' }
-  /** Decided by the file's size, without reading it. */
+  /** The file exceeds the size limit, and was not read. */
   | { readonly kind: 'too-large'; readonly bytes: number }
   /** A symbolic link, directory, FIFO, socket, device or unreadable file. It was not followed. */
   | { readonly kind: 'odd'; readonly reason: string };
 
 /**
- * Like `readFresh` and `listFresh`, without blocking. Any failure resolves to null: the caller then makes
- * the blocking call, which reports it.
+ * Non-blocking versions of `SharedDirectory.readFresh` and `listFresh`, for reading ahead. They
+ * resolve to null on any failure. The caller then falls back to the blocking call, which reports
+ * the error.
  */
 export interface Prefetcher {
   readonly lanes: Concurrency;
@@ -166,8 +175,9 @@ export interface SharedDirectory {
   /** Durably creates a directory and its missing parents. The directory may already exist. */
   makeDirectory(path: SharedPath): Promise<void>;
   /**
-   * Like `makeDirectory` with fewer syncs, for directories that matter only for their contents. A crash
-   * may lose one that has no durable entry yet, so a later run must create it again.
+   * Like `makeDirectory`, with fewer syncs, for directories whose existence has no meaning by
+   * itself. A crash may lose such a directory until it contains a durable file, so a later run must
+   * create it again.
    */
   makeContainers(paths: readonly SharedPath[]): Promise<void>;
   /**

@@ -1,4 +1,7 @@
-/** An exchange is a barrier of all masters that carries one payload from each. */
+/**
+ * The result of an exchange: a barrier at which every master contributes one payload and receives
+ * those of all masters. Each phase of a lock proof ends in an exchange.
+ */
 export type ExchangeResult =
   /** One payload per master, in rank order, each validated for its phase. */
   | {
@@ -23,7 +26,7 @@ export type ExchangeResult =
     };
 
 /**
- * Runs one phase (one barrier) under the caller's deadline. `phase` must be unique within a
- * generation of a view.
+ * Runs the exchange for one phase, under the caller's deadline. The name `phase` must be unique
+ * within one lock proof.
  */
 export type Exchange = (phase: string, payload: object) => Promise<ExchangeResult>;

@@ -17,7 +17,10 @@ export interface HybridContext {
   readonly isSilent: () => boolean;
   /** True while a user has paused the job. */
   readonly isPaused: () => boolean;
-  /** The entries of the coverage log that this master has read, starting at number `first`. */
+  /**
+   * The entries that this master has read from the coverage log (the shared record of kept inputs),
+   * starting at number `first`.
+   */
   readonly entries: (first: number) => AsyncIterable<CoverageEntry>;
   /** The path of a corpus input, or null if its file is not yet visible on this host. */
   readonly pathOf: (input: KeptInput) => Promise<string | null>;
@@ -34,6 +37,9 @@ export interface HybridContext {
 export interface HybridPort {
   /** Call this in each view, after the lock is proved. */
   enterView(view: View): void;
-  /** Stops this master's fuzzers permanently, and offers their last crashes. Never rejects. */
+  /**
+   * Stops this master's fuzzers permanently, and submits their remaining crashes through
+   * `HybridContext.offer`. Never rejects.
+   */
   stop(): Promise<void>;
 }

@@ -1,4 +1,7 @@
-/** Identifies the file system client that this process uses, and the directories that it probed. */
+/**
+ * Identifies the file system client that this process uses, and the directories in which it ran its
+ * local probes (single-host checks of the file operations that flockstep needs).
+ */
 import type { ErrorCode } from '../errors/errors.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
@@ -26,7 +29,10 @@ export interface IdentityPort {
 
 /** A directory as one client saw it. It is compared only with what the same client sees later. */
 export interface RootIdentity {
-  /** 'state root' or 'publication root', for messages. */
+  /**
+   * The directory's name in messages: 'state root' for the coordination directory, or 'publication
+   * root' for the output directory.
+   */
   readonly label: string;
   readonly device: string;
   readonly inode: string;
@@ -69,7 +75,10 @@ export const LOCAL_OPERATIONS = [
 
 export type LocalOperation = (typeof LOCAL_OPERATIONS)[number];
 
-/** The probes that a kind of lock needs. `names` makes no lock call. */
+/**
+ * The probes that a lock type needs. `--lock names` makes no lock calls, so it skips the lock
+ * probes.
+ */
 export const operationsFor = (kind: LockKind = 'flock'): readonly LocalOperation[] =>
   kind === 'names'
     ? LOCAL_OPERATIONS.filter((name) => !name.startsWith('advisory_lock'))

@@ -3,7 +3,8 @@
  * commands use. The returned paths are valid only on this host and are never stored.
  *
  * A share is the part of the inputs that one master scans. A stage is an attempt's private
- * directory. Declared paths are those given with `--makes`.
+ * directory. Declared paths are those given with `--makes`. An item has `from` if its input
+ * consists of the results of upstream jobs (`--from`).
  */
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
@@ -24,7 +25,7 @@ export interface FoundInput {
   readonly origin?: string;
   /** SHA-256 of the content, unless `unhashed` or `isFinished` is set. */
   readonly id: string;
-  /** The item's key, if it covers more than the content. */
+  /** The item's key in the ledger, if the key depends on more than the content. */
   readonly key?: string;
   readonly bytes: number;
   /** The file's modification time. Omitted if it cannot be trusted to identify this content. */
@@ -67,8 +68,8 @@ export type ScanEntry =
       readonly kind: 'refused';
       readonly name: string;
       /**
-       * Determines which share the file belongs to. Set only for a file in an input directory, in a
-       * scan with `only`.
+       * Determines which share the file belongs to. Set only for a file in an input directory, and
+       * only if `ScanShare.only` is set.
        */
       readonly origin?: string;
       readonly reason: 'unreadable' | 'too-large' | 'not-a-file';
@@ -93,8 +94,8 @@ export interface ScanShare extends Share {
   /** Filters the listed inputs by name. Only those that pass are read. */
   readonly only?: (name: string, origin?: string) => boolean;
   /**
-   * Called for each listed name of all shares, in an order that depends only on the names. Called a
-   * second time for a name of this share whose file has disappeared.
+   * Called for every listed name, whichever share it belongs to, in an order that depends only on
+   * the names. Called a second time for a name in this share if its file has disappeared.
    */
   readonly listed?: (name: string) => void;
   /** The items that the job already has. New items get positions after them. Default: none. */
@@ -108,9 +109,16 @@ export interface ScanShare extends Share {
    * scan passes 'all' before it waits for more inputs.
    */
   readonly flush?: (what?: 'all') => Promise<void>;
-  /** Adds the rest of a fully scanned list. Null if a later run cannot or need not `reselect` it. */
+  /**
+   * Call this after scanning a whole list. Adds the remaining inputs to the job, and returns a
+   * summary that a later run can pass to `reselect`. Returns null if the list is too short to
+   * benefit, or must be scanned again in any case.
+   */
   readonly finishList?: () => Promise<SelectedList | null>;
-  /** Selects the items of an unchanged list again. False if they must be scanned one by one. */
+  /**
+   * Selects all the items of an unchanged list again in one step. Returns false if they must be
+   * scanned one by one.
+   */
   readonly reselect?: (list: SelectedList) => Promise<boolean>;
   /** If true, all values are validated, but only the first `SAMPLED_INPUTS` are yielded. */
   readonly isSample?: boolean;
@@ -141,7 +149,7 @@ export interface OpenedItem {
 /** The input was removed, or this host does not see it. */
 export interface MissingContent {
   readonly missing: string;
-  /** The input is in a directory that another master named and this master did not. */
+  /** The input may be in an input directory that was given only to other masters. */
   readonly isOfOthers?: boolean;
 }
 
@@ -153,7 +161,7 @@ export interface KnownVersion {
   readonly isFinished: boolean;
   /** The file still has the size and time that the item recorded, so `id` is used without reading it. */
   readonly isUnchanged: boolean;
-  /** The last selection that named the item. */
+  /** The number of the last selection that included the item. */
   readonly selection: number;
 }
 
@@ -354,7 +362,10 @@ export interface RedirectTarget {
   readonly isReplaced: boolean;
   /** True if the file is at or below one of the item's own `--makes` paths. */
   readonly isDeclared: boolean;
-  /** True if another word of the command also names the file, or if all items name it. */
+  /**
+   * True if another word of the command also refers to the file, or if the file appears in every
+   * item's command.
+   */
   readonly isNamedAgain: boolean;
 }
 
@@ -381,7 +392,7 @@ export interface OutputChanges {
 /** The information that is available about an item without opening its input. */
 export type ListedItem = Pick<FoundInput, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
-/** A `ListedItem` with the most likely value of `{}`. */
+/** A `ListedItem` whose `path` is the most likely value of `{}`. */
 export type ListedValues = ListedItem & { readonly path: string };
 
 /** The files that have appeared in the input directories during a run. */
@@ -453,8 +464,9 @@ export interface InputPort {
     control?: AttemptControl,
   ): Promise<PreparedPaths | null>;
   /**
-   * Retains or discards the copies of users' files that killed attempts saved and left behind. No
-   * command may be running.
+   * An attempt saves a copy of any user's file at a declared path. This method handles the copies
+   * that killed attempts left behind, and either retains or discards each. Call it only while no
+   * command is running.
    */
   settleSaved?(warn: AttemptControl['warn']): Promise<void>;
   /** Predicts the values of the placeholders, without accessing any file. */
@@ -475,11 +487,14 @@ export interface InputPort {
   ): Promise<{ id: string; bytes: number } | { refused: string }>;
 }
 
-/** The files that one command and its values name. */
+/** Tracks the files that one attempt's command line and item values refer to. */
 export interface FilesOfCommand {
   /** Call this as soon as the command has ended. */
   end(): void;
-  /** Call this after the next `DependenciesPort.look`. */
+  /**
+   * Returns the paths to record for the attempt. Call this after `end`, once
+   * `DependenciesPort.look` has scanned for changes again.
+   */
   paths(hasFailed: boolean): Promise<ComparedPath[]>;
 }
 

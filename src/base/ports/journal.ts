@@ -44,7 +44,9 @@ export interface JournalPort {
   close(): void;
 }
 
-/** Names one file of a journal: `<life>.<index>`. */
+/**
+ * Identifies a segment, which is one file of a journal. Its file name starts with `<life>.<index>`.
+ */
 export interface SegmentName {
   readonly life: number;
   readonly index: number;

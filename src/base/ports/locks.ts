@@ -13,8 +13,9 @@ export type LockOutcome =
   /** EAGAIN or EACCES, and nothing else. */
   | { readonly kind: 'contended' }
   /**
-   * Any other errno. `text` names it and its usual cause. An implementation uses errno names of its
-   * own for a call that never returned, and for a lock that was lost with the process that held it.
+   * Any other errno. `text` gives the errno and its usual cause. Implementations report
+   * pseudo-errnos for a call that never returned, and for a lock that was lost when the process
+   * holding it exited.
    */
   | { readonly kind: 'failed'; readonly errno: string; readonly text: string };
 
@@ -95,7 +96,10 @@ export interface RootSight extends FileIdentity {
  * remount can be detected. Nothing is cached.
  */
 export interface RootObserver {
-  /** 'state root' or 'publication root', for messages. */
+  /**
+   * The directory's name in messages: 'state root' for the coordination directory, or 'publication
+   * root' for the output directory.
+   */
   readonly label: string;
   observe(): Promise<RootSight>;
 }

@@ -1,6 +1,8 @@
 /**
- * The transport for RPC messages (envelopes) between endpoints. The sender posts an envelope under
- * a name, and it stays announced (visible to the receiver) until the sender withdraws it.
+ * The transport for RPC messages (envelopes) between endpoints, such as 'rank-0'. The sender posts
+ * an envelope under a name, and it stays announced (visible to the receiver) until the sender
+ * withdraws it. A call is answered by either a reply or a refusal. A mailbox is the directory for
+ * the message files between one caller and one callee.
  *
  * A read returns bytes that were written under that name, but possibly not all of them, so the
  * receiver verifies each envelope. An envelope may also arrive twice, out of order or never; an
@@ -13,7 +15,10 @@ export interface Announcement {
   /** The endpoint that sent the envelope. */
   readonly from: string;
   readonly kind: MailKind;
-  /** A MailName as text. A refusal has the name of the call that it answers. */
+  /**
+   * The envelope's name (a formatted `MailName`). A refusal has the name of the call that it
+   * answers.
+   */
   readonly name: string;
 }
 
@@ -27,7 +32,7 @@ export type MailReading =
   | ({ readonly kind: 'text'; readonly bytes: number } & EnvelopeText)
   /** Not visible yet, or already removed. */
   | { readonly kind: 'absent' }
-  /** Decided by the file's size, without reading it. */
+  /** The envelope exceeds the size limit, and was not read. */
   | { readonly kind: 'too-large'; readonly bytes: number }
   /** A symbolic link, directory, FIFO or unreadable file. It was not followed. */
   | { readonly kind: 'odd'; readonly reason: string };
@@ -39,14 +44,15 @@ export interface MailPort {
   readonly endpoint: string;
   /**
    * Stores an envelope for `to` and announces it until it is withdrawn. If the name is taken,
-   * nothing is overwritten: the result is 'posted' for the same bytes and 'conflict' for others.
-   * Only a refusal replaces an earlier refusal of the same slot.
+   * nothing is overwritten: the result is 'posted' if the bytes are the same, and 'conflict'
+   * otherwise. The exception is a refusal, which replaces an earlier refusal for the same RPC slot.
    */
   post(to: string, kind: MailKind, name: string, text: string): Promise<Posting>;
   /** Stops announcing the envelope and removes its file, if that still exists. */
   withdraw(to: string, kind: MailKind, name: string): Promise<void>;
   /**
-   * All calls, replies and refusals that are currently announced to us. This is state, not events.
+   * All calls, replies and refusals that are currently announced to this endpoint, including those
+   * that earlier calls of this method returned.
    */
   announced(): readonly Announcement[];
   read(announcement: Announcement, maxBytes: number): MailReading;

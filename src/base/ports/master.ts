@@ -33,8 +33,8 @@ export interface ControlPorts {
   readonly random: Random;
   readonly identity: IdentityPort;
   /**
-   * Runs the local probes for a kind of lock, by default flock. Returns '' if all pass, and
-   * otherwise the failure in one line.
+   * Checks on this host alone that the file operations needed for a lock type (by default flock)
+   * work. Returns '' if all checks pass, and otherwise the failure in one line.
    */
   readonly probes: (kind?: LockKind) => Promise<string>;
   /**
@@ -43,7 +43,10 @@ export interface ControlPorts {
    */
   readonly roots: readonly RootObserver[];
   readonly log: Log;
-  /** Called as soon as the members of the view have agreed which client each is on. */
+  /**
+   * Called as soon as the members of the view have agreed on which file system client each of them
+   * uses.
+   */
   readonly reach?: (reach: Reach) => void;
   /** Ends helper processes that were started in advance and not used. The result is awaited. */
   readonly close?: () => unknown;
@@ -97,6 +100,6 @@ export interface MasterPorts extends MemberPorts {
    * absent, changes to programs during a run and to named files go unnoticed.
    */
   readonly versions?: DependenciesPort;
-  /** Without it, lost results go unnoticed. */
+  /** Detects lost results. If this is absent, they go unnoticed. */
   readonly store?: StorePort;
 }

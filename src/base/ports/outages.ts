@@ -15,7 +15,10 @@ export type OutageEvent =
   | { readonly kind: 'recovered'; readonly durationMs: number };
 
 export interface OutagePort {
-  /** Returns a function that delivers a pending `recovered` event, and removes the listener. */
+  /**
+   * Adds a listener, and returns a function to unsubscribe it. That function first delivers any
+   * pending `recovered` event.
+   */
   subscribe(listener: (event: OutageEvent) => void): () => void;
   /** The time since the last outage ended: 0 during one, and Infinity before the first. */
   readonly sinceLastMs: number;

@@ -13,7 +13,7 @@
  */
 import type { Concurrency } from './concurrency.ts';
 
-/** Bytes if a name in the path is not UTF-8. */
+/** A Buffer is used if the path is not valid UTF-8. */
 export type FilePath = string | Buffer;
 
 export interface ContentFacts {
@@ -43,7 +43,9 @@ export interface Attributes {
 export interface SyncedFile {
   /** The result of `versionOf` just before the sync. */
   readonly version: string;
-  /** A small file is read after the sync, which saves opening it again. */
+  /**
+   * Set for a small file, which is hashed right after the sync so that it need not be opened again.
+   */
   readonly content?: ContentFacts;
   readonly attributes?: Attributes | undefined;
 }

@@ -50,10 +50,13 @@ export interface SpooledStreams {
   readonly stderr: { readonly sha256: string; readonly bytes: number } | null;
 }
 
-/** A file in `files/`, and the flat directory (`folder`) into which it is linked. */
+/**
+ * A stored file from `files/`, and the directory (`folder`) in which to create a link to it for the
+ * user.
+ */
 export interface ExposedFile {
   readonly folder: string;
-  /** The default is the digest. */
+  /** The name of the link. Defaults to the digest. */
   readonly name?: string;
   readonly sha256: string;
   readonly bytes: number;
@@ -110,11 +113,11 @@ export interface ResultPort {
    */
   upgradeStage?(item: string, token: number): Promise<void>;
   /**
-   * Publishes the record of a sealed result. The record is `held` if the ledger holds it, and is
-   * otherwise read from the stage. If another master sealed the result, its files are checked
-   * first, and any that are only staged are stored. An existing result from an earlier token or
-   * another job moves to `history/`. A caller that built the record passes it as `value`, to avoid
-   * parsing it again.
+   * Publishes the record of a sealed result. Pass the record as `held` if it is stored inline in
+   * the ledger; otherwise it is read from the stage. If another master sealed the result, its files
+   * are checked first, and any that are still only in the stage are stored. An existing result from
+   * an earlier token or another job moves to `history/`. A caller that built the record passes it
+   * as `value`, to avoid parsing it again.
    *
    * Any master may repeat this call. It returns 'published' on success or if exactly this result is
    * already visible, 'duplicate' if a later attempt's result is visible, and 'missing' if neither

@@ -36,8 +36,9 @@ export interface FinishedItems {
 export interface StorePort {
   findLosses(epoch: string, items: FinishedItems): Promise<LostAttempts>;
   /**
-   * Root calls this before any master in its view publishes a result. It fences off the `gc` that
-   * announced `removal` in the request log, which can then remove no more results.
+   * The root master calls this before any master in its view publishes a result. `removal` is the
+   * ID of a `gc` run that has announced in the request log that it is removing results. After this
+   * call, that `gc` can remove no more.
    */
   beginView(removal: string | undefined): Promise<void>;
 }

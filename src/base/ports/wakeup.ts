@@ -4,15 +4,16 @@
  */
 export interface Wakeup {
   /**
-   * Waits one poll interval, but no longer than until a nudge or `untilMs` (monotonic clock).
-   * `attempt` counts the waits since the caller last made progress, so that the interval can grow.
+   * Waits for one polling interval. Returns earlier if `nudge` is called, or at `untilMs` on the
+   * monotonic clock. `attempt` counts the waits since the caller last made progress, so that the
+   * interval can grow.
    */
   wait(untilMs: number, attempt: number): Promise<void>;
   /** Ignored. Accepted so that programs written against version 0.1.0 still compile. */
   looks?(attempt: number): number;
   /**
-   * Waits without polling until `untilMs`, a call of `nudge`, or a change that a local file system
-   * reports. Such a change ends the wait no sooner than after `calmMs`.
+   * Waits without polling until `untilMs`, a call of `nudge`, or a change notification from a local
+   * file system. A notification does not end the wait until `calmMs` has passed.
    */
   idle(untilMs: number, calmMs?: number): Promise<void>;
   /**
@@ -29,8 +30,8 @@ export interface Wakeup {
   /** Ends the current `wait` or `idle`, or the next one if there is none. */
   nudge(cause?: 'mail'): void;
   /**
-   * The number of wake-ups with other causes: nudges that were not for RPC messages ('mail'), and
-   * notifications for files that are not followed.
+   * Counts the wake-ups that were caused neither by an RPC message (a nudge with 'mail') nor by a
+   * followed register.
    */
   otherWakeups?(): number;
   close(): void;

@@ -238,8 +238,8 @@ export interface WorkerPool {
   start(events: WorkerEvents): Promise<void>;
   assign(worker: number, assignment: Assignment): void;
   /**
-   * A new directory on the host's own disk, which exists until the next assignment has ended. Null
-   * if the job needs none.
+   * Returns a new `{scratch}` directory on the host's local disk, for the next assignment. It
+   * exists until that assignment has ended. Returns null if the job does not use `{scratch}`.
    */
   scratch?(): string | null;
   /**

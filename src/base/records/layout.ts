@@ -17,7 +17,10 @@ export const layout = {
     `roster/${run}/${incarnation}.json`,
   registers: 'registers',
   register: (incarnation: string): SharedPath => `registers/${incarnation}.json`,
-  /** Holds the successive writes (frames) of a register when each is stored as a separate file. */
+  /**
+   * The directory for a register's successive writes (frames), used when each is stored as a
+   * separate file.
+   */
   trail: (incarnation: string): SharedPath => `registers/${incarnation}.d`,
   trailFrame: (incarnation: string, sequence: number): SharedPath =>
     `registers/${incarnation}.d/${sequence}.json`,
@@ -27,7 +30,8 @@ export const layout = {
   abort: (view: number): SharedPath => `aborts/${view}.json`,
   payloads: 'payloads',
   /**
-   * `root` is the writer's incarnation, so the name is never reused after that master is evicted.
+   * Data that is too large for a register. `root` is the incarnation of the master that writes the
+   * file, so the name is never reused after that master is evicted.
    */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
   /**
@@ -58,7 +62,10 @@ export const layout = {
   job: (epoch: string): SharedPath => `epochs/${epoch}/job.json`,
   /** The job's progress, as the root master of this view sees it. */
   overview: (epoch: string, view: number): SharedPath => `epochs/${epoch}/overview.${view}.json`,
-  /** See runner/ledger/rules/revisions.ts. */
+  /**
+   * The versions (revisions) of the job's command, called `rounds` on disk. See
+   * runner/ledger/rules/revisions.ts.
+   */
   revisions: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   revision: (epoch: string, revision: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.json`,
@@ -123,10 +130,11 @@ export const layout = {
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,
   /**
-   * Lock file names, relative to the state root. During a proof, a `clusterLock` is held while each
-   * master must still be able to acquire its `freeLock`. The names include the view, because a
-   * stalled master from an earlier view may hold its lock forever. The proof that admits a joiner
-   * passes a unique label derived from the view number.
+   * Lock file names, relative to the state root. During a proof, one master holds each
+   * `clusterLock`, while every master must still be able to acquire its own `freeLock`. The names
+   * include the view number, because a stalled master from an earlier view may hold its lock
+   * forever. For the proof that admits a joiner, `view` is a unique label derived from the view
+   * number.
    */
   clusterLock: (view: number | string, file: number): string => `cluster.${view}.${file}.lock`,
   freeLock: (view: number | string, rank: number): string => `cluster.${view}.free-${rank}.lock`,
@@ -134,14 +142,17 @@ export const layout = {
   provedName: (view: number | string, generation: bigint, name: string): string =>
     `cluster.${view}.${generation}-${name}.lock`,
   evidences: (epoch: string): SharedPath => `epochs/${epoch}/evidence`,
-  /** `name` includes the view, because generations restart at 0 in each. */
+  /**
+   * The stored evidence of one lock proof. `name` includes the view number, because proof
+   * generations restart at 0 in each view.
+   */
   evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
   /** Each file here has the same name as the evidence record of the proof that it describes. */
   proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
   shard: (epoch: string, shard: number): SharedPath => `epochs/${epoch}/ledger/${shard}`,
-  /** A directory of transactions. Its name is never reused. */
+  /** A segment: a directory of consecutive ledger transactions. Its name is never reused. */
   segment: (epoch: string, shard: number, segment: string): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/${segment}`,
   /** A retired segment, until it is removed. */
@@ -155,11 +166,12 @@ export const layout = {
   snapshot: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/snapshot-${number}.jsonl`,
   /**
-   * The deltas of a shard (runner/ledger/shard/deltas.ts), which are called `summaries` on disk.
+   * The deltas (incremental snapshots) of a shard, which are called `summaries` on disk. See
+   * runner/ledger/shard/deltas.ts.
    */
   deltas: (epoch: string, shard: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}`,
-  /** See runner/ledger/shard/images.ts. */
+  /** A binary snapshot of a large shard. See runner/ledger/shard/images.ts. */
   image: (epoch: string, shard: number, number: number): SharedPath =>
     `epochs/${epoch}/derived/summaries/${shard}/${number}.checkpoint`,
   delta: (
@@ -187,7 +199,9 @@ export const layout = {
   /** A master's notable events, for people to read. */
   notes: (epoch: string, incarnation: string): SharedPath =>
     `epochs/${epoch}/logs/${incarnation}.notes`,
-  /** Notes on the outages that a master has met. Most masters have no such file. */
+  /**
+   * A log of the file server outages that a master has observed. Most masters have no such file.
+   */
   outageNotes: (epoch: string, incarnation: string): SharedPath =>
     `epochs/${epoch}/logs/${incarnation}.outages`,
   /** The files that coordinate the writers of `--print` and `--joblog`. */
@@ -213,7 +227,10 @@ export const layout = {
   iterationValue: (epoch: string, key: string, file: string): SharedPath =>
     `epochs/${epoch}/iterations/${key}.${file}`,
   calls: (epoch: string): SharedPath => `epochs/${epoch}/calls`,
-  /** The journal of an endpoint that answers calls, if it is stored in the state root. */
+  /**
+   * The journal in which an RPC endpoint records the calls that it serves, if that journal is
+   * stored in the state root.
+   */
   callJournal: (epoch: string, endpoint: string): SharedPath =>
     `epochs/${epoch}/call-journals/${endpoint}`,
   /** The outgoing calls of an endpoint: one journal per peer. */

@@ -6,8 +6,8 @@
 import { check } from '../errors/assert.ts';
 
 /**
- * Each of a register's two lines is padded to whole pages, so writing one never tears a page of the
- * other.
+ * A register has two lines, which are rewritten alternately. Each is padded to whole pages, so that
+ * writing one line never touches a page of the other.
  */
 export const REGISTER_PAGE_BYTES = 4096;
 /**
@@ -16,8 +16,8 @@ export const REGISTER_PAGE_BYTES = 4096;
  */
 export const REGISTER_TAIL_MODULUS = 32;
 /**
- * How many frame files to retain, so that a reader that has just listed them can still open the
- * newest.
+ * If each frame is written to a separate file, this many files are retained, so that a reader that
+ * has just listed them can still open the newest.
  */
 export const FRAME_FILES_KEPT = 8;
 /** The maximum number of masters in a view. */
@@ -28,8 +28,8 @@ export const MASTERS_MAX = 1024;
  */
 export const MASTERS_INLINE_MAX = 16;
 /**
- * The maximum number of ranks that the root master lists, so that its register fits in one page for
- * any number of members.
+ * The maximum number of ranks that the root master lists in its register, so that the register fits
+ * in one page for any number of members.
  */
 export const RANKS_NAMED_MAX = 64;
 /**
@@ -54,8 +54,9 @@ export const registerCapacityBytes = (masters: number, callRoomBytes = 0): numbe
 };
 
 /**
- * Register space for calls, if the master's program makes or answers any. A session's 16 small
- * calls (below 900 bytes each) fit in one frame, so none of them needs a file.
+ * Extra register space for RPC messages, if the master's program makes or answers calls. It holds a
+ * small call (below 900 bytes) for each of a session's 16 slots, so that such calls need no
+ * separate files.
  */
 export const CALL_ROOM_BYTES = 14 * 1024;
 
@@ -68,7 +69,7 @@ export const shardsFor = (masters: number): number =>
 
 /** The limit for every record that has none of its own. */
 export const RECORD_BYTES_MAX = 1024 * 1024;
-/** The evidence of one generation takes up to 4 KiB per master. */
+/** The size limit for the stored evidence of one lock proof, which takes up to 4 KiB per master. */
 export const EVIDENCE_BYTES_MAX = 16 * 1024 * 1024;
 /** How many proof evidence records a job retains, in addition to the first. */
 export const EVIDENCE_KEPT_MAX = 64;

@@ -1,7 +1,7 @@
 /** The names that programs give their locks. */
 import { printable } from '../strings/words.ts';
 
-/** In code points. `lockName` in schemas/shared.json has the same limit. */
+/** Counted in code points. `lockName` in schemas/shared.json has the same limit. */
 export const LOCK_NAME_CHARACTERS_MAX = 1024;
 
 const SHOWN_CHARACTERS_MAX = 60;

@@ -113,7 +113,8 @@ export const earlierStageLayouts = (epoch: string): StageLayout[] =>
   ['', epoch].map((owner) => new StageLayout(owner, 2));
 
 /**
- * All layouts that a stage may have, oldest first. An upgrade moves stages in the same direction.
+ * All layouts that a stage may have, oldest first. An upgrade only moves a stage to a later layout
+ * in this list.
  */
 export const stageLayouts = (epoch: string): StageLayout[] => [
   ...earlierStageLayouts(epoch),

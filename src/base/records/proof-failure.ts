@@ -114,7 +114,10 @@ export const renewalFailureText = (generation: bigint, cause: string): string =>
 export const causeOfRenewalFailure = (message: string): string =>
   message.replace(/^.*?proving the lock again failed[^:]*: /, '');
 
-/** Whether a longer deadline could help. A lock call is excluded, because it may hang forever. */
+/**
+ * Whether a longer deadline could help. A hung lock call does not count, because it may never
+ * return.
+ */
 export const isSlow = ({ kind }: ProofFailure): boolean =>
   kind === 'timeout' || kind === 'file-call-hung';
 

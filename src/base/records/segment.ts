@@ -1,4 +1,7 @@
-/** The names of segments, transactions and snapshots in a shard's directory. */
+/**
+ * The names of the files and directories that make up a ledger shard: its transactions, the
+ * segments that group them, and its snapshots.
+ */
 
 /**
  * A segment is a directory of transactions, named by the number of its first transaction and a

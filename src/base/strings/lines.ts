@@ -3,8 +3,8 @@
 const NEWLINE = 10;
 
 /**
- * The default limit fits the longest message, an assignment to a worker: the kernel allows a command
- * line of 6 MiB, and each byte may take six in JSON.
+ * The default limit fits the longest message, which sends a command to a worker: the kernel allows
+ * a command line of 6 MiB, and JSON escaping may turn each byte into six.
  */
 const LINE_BYTES_MAX = 40 * 1024 * 1024;
 

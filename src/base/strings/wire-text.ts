@@ -1,6 +1,6 @@
 /**
- * Checks of untrusted JSON text that JSON.parse does not make. They run in linear time and without
- * recursion.
+ * Checks untrusted JSON text for problems that JSON.parse accepts, such as deep nesting and
+ * duplicate keys. The checks run in linear time and without recursion.
  */
 /** Limit on the nesting of objects and arrays in an envelope. */
 export const JSON_DEPTH_MAX = 32;
@@ -43,7 +43,8 @@ export const whyUnparsable = (text: string): string | null => {
       if (depth > JSON_DEPTH_MAX) return `nested deeper than ${JSON_DEPTH_MAX}`;
     } else if ((code | CURLY_BIT) === CLOSING) depth -= 1;
   }
-  // Between unescaped quotes and before a colon, the word can only be a key.
+  // A plain search is enough: between unescaped quotes and before a colon, `__proto__` can only be
+  // a key.
   return text.includes('"__proto__":') ? 'key __proto__' : null;
 };
 

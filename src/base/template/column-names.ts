@@ -1,7 +1,8 @@
 /**
  * Assigns unique names to columns whose heading is repeated or empty, and detects commands that
- * refer to a repeated heading. Items store only the new names, so a downstream step also infers the
- * repetition from them. A new name is a valid variable name if the heading is.
+ * refer to a repeated heading. Two columns headed `x` become `x__1` and `x__2`. Items store only
+ * these new names, so a downstream step infers from the suffixes that a heading was repeated. If
+ * the heading is a valid variable name, so is the new name.
  */
 import { refuseUsage } from '../errors/errors.ts';
 import type { ItemNeeds } from '../records/items/needs.ts';
@@ -80,7 +81,7 @@ export const whyAmbiguous = (
   return null;
 };
 
-/** Throws E_USAGE. */
+/** Throws E_USAGE if one of the `used` names is the heading of several columns. */
 export const rejectAmbiguousColumns = (
   used: readonly string[],
   columns: readonly string[],

@@ -71,8 +71,9 @@ const countOfParents = (path: string): number => path.split('/').filter((it) => 
  * of `out` for an empty value, and is outside `out` for `../data`.
  */
 const isAstray = (parts: Argument, values: CommandValues, template: string): boolean => {
-  // Append a NUL to each value, to find the path components that end one. A dirname placeholder in
-  // the middle of the path may legitimately expand to `.`, so it is then left unmarked.
+  // Append a NUL to each substituted value, to mark the path components in which a value ends. A
+  // dirname placeholder in the middle of the path may legitimately expand to `.`, and is left
+  // unmarked in that case.
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const text = tidyPath(expandArgument([part], values));
@@ -173,9 +174,9 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
 };
 
 /**
- * The declarations of the latest revision. A run without input options cannot record the kind of
- * items in the job, so this prefers the latest revision that has the same `--makes` and does record
- * it.
+ * Returns the job's current declarations. A run without input options does not know what kind of
+ * items the job has, so its revision lacks the `items` field. This therefore prefers the latest
+ * revision that has the current `--makes` values and also has `items`.
  */
 export const currentDeclarations = (
   revisions: readonly { readonly declared?: Declarations }[],

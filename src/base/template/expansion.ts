@@ -208,7 +208,10 @@ export const usesOut = (source: CommandSource): boolean =>
 export const usesId = (source: CommandSource): boolean =>
   uses(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
 
-/** No variable holds the input's position, so only the placeholder counts. */
+/**
+ * True if the command uses `{#}`, the input's position. There is no equivalent environment variable
+ * to check for.
+ */
 export const usesNumber = (source: CommandSource): boolean => uses(source, '#');
 
 /**
@@ -331,8 +334,8 @@ export const expandArgument = (parts: Argument, values: CommandValues): string =
     .join('');
 
 /**
- * Whether `parts` contains `{}` or an unmodified column, in which case the item need not be
- * appended to the command.
+ * Whether `parts` contains `{}`, or a column placeholder without a modifier such as `/.`. If so,
+ * the item need not be appended to the command.
  */
 const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
   placeholdersIn([parts]).some(

@@ -23,8 +23,9 @@ const KERNEL_PATH = /^\/(?:proc|sys|dev(?!\/shm\/))\//;
 /** Paths that have no content for a user to edit. */
 const CONTENTLESS_PATH = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|err)|fd)(?:\/|$))/;
 /**
- * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that begins with `./`
- * needs an extension, because that slash may come from a `cd`.
+ * Matches a word with an extension or a slash, such as `a.txt` or `in/a`. A word that starts with
+ * `./` must have an extension, because flockstep may have added that prefix itself when resolving a
+ * `cd` in the script.
  */
 const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
 const ANY_VALUE = 'flockstep-value';

@@ -13,7 +13,8 @@ const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   ],
   [/(?<!\$)\{(?:-?\d+)?=.*?=\}/s, SHELL_EDIT],
   [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'use a positive position, starting at {1}'],
-  // The rest need `parallel --plus`. `{...}` is left out, because it is common in other texts.
+  // The remaining placeholders belong to `parallel --plus`. Its `{...}` is left out, because that
+  // text often appears in commands for other reasons.
   [/(?<!\$)\{\d*(?:\+\/|\+\.{1,3}|\.\.|\/\.{2,3}|%%?[._][\w.]+)\}/, SHELL_EDIT],
   [/(?<!\$)\{[0#]#\}/, 'flockstep supports only {#}, the position of the input'],
 ];

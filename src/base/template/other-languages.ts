@@ -5,8 +5,8 @@
  */
 
 /**
- * All the patterns that are present must match. They are applied to the command's arguments, joined
- * by newlines.
+ * Describes one use of braces in another language. All the patterns that are present must match.
+ * They are applied to the command's arguments, joined by newlines.
  */
 interface Syntax {
   /** Occurs anywhere before the braces. */
@@ -27,7 +27,8 @@ const SYNTAXES: readonly Syntax[] = [
     program: /\bperl/,
     before: /(?:[$@%](?:\w+|\+)|->|[\s;(=~](?:q[qwr]?|[msy]|tr))(?:\{[^{}]*\}|\[[^\]]*\])*$/,
   },
-  // LaTeX: \emph{x} and \frac{a}{b}. Most words after \n and \t are the text of printf.
+  // LaTeX: \emph{x} and \frac{a}{b}. Most names that start with n or t are excluded, because a
+  // backslash before those letters is usually a printf escape.
   { before: /\\(?:[a-mo-su-zA-Z]|new|text|title)[a-zA-Z]*\*?(?:\{[^{}]*\}|\[[^\]]*\])*$/ },
   // curl and rpm: %{size}. Ruby: #{x}. Git: @{u} and ^{tree}.
   { before: /(?:%|\bruby\b.*#|\bgit\b.*[@^])$/s },
@@ -58,7 +59,10 @@ const SYNTAXES: readonly Syntax[] = [
   },
 ];
 
-/** The words in braces that may be meant as placeholders. Braces after `$` are the shell's. */
+/**
+ * Returns the words in braces that may be meant as placeholders. Braces after `$` are shell syntax,
+ * and are skipped.
+ */
 export const possiblePlaceholders = (command: readonly string[]): string[] => {
   const line = command.join('\n');
   return [...line.matchAll(/(?<!\$)\{([^{}\n]+)\}/g)].flatMap(

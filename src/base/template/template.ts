@@ -19,7 +19,7 @@ export interface CommandSource {
   readonly here?: string | undefined;
   /** The paths that the command writes, with placeholders. */
   readonly makes?: readonly string[] | undefined;
-  /** The job cannot have a second item. */
+  /** True if the job can only ever have one item. */
   readonly hasOneItem?: boolean | undefined;
   /**
    * If several inputs were given, each item's name starts with one of these prefixes. Absent if

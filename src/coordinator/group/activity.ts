@@ -116,7 +116,10 @@ export class ProgramActivity {
     return longestMs;
   }
 
-  /** The time since which the program has been idle waiting for an item, or null. */
+  /**
+   * When the program became idle while waiting for an item. Null if it is not waiting for one, or
+   * has been idle for less than `LASTING_MS`.
+   */
   get claimSinceMs(): number | null {
     return this.program.awaitsItem() && this.idleMs >= LASTING_MS ? this.activeAtMs : null;
   }

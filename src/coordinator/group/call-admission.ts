@@ -8,7 +8,10 @@ import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.
 
 export class CallAdmission {
   isClosed = false;
-  /** The last call in each slot, by caller. A slot carries one call at a time. */
+  /**
+   * The last call accepted in each RPC slot, by caller. A slot carries one call at a time, in
+   * sequence, so the last call also accounts for all earlier ones.
+   */
   private readonly lastCalls = new Map<string, Map<string, SlotAddress>>();
 
   /** Returns false if the call must not run. */

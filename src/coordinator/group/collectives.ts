@@ -52,7 +52,10 @@ interface Progress {
    * ended.
    */
   attempt: number | null;
-  /** Whether the program has missed a value that the others got. Null before the first outcome. */
+  /**
+   * Whether the program failed to receive the values of the latest outcome. Null before the first
+   * outcome.
+   */
   hasMissed: boolean | null;
 }
 
@@ -109,9 +112,12 @@ export class Collectives {
   private state = READY;
   /** How many operations wait behind the running one. */
   private queued = 0;
-  /** Identifies the round, if any, whose result must be delivered even if its deadline passes. */
+  /** The operation, if any, whose result must be delivered even if its deadline passes. */
   private committed: OperationWait | null = null;
-  /** Grows with each request to root, which ignores all but a member's newest request. */
+  /**
+   * The serial number of the latest request to root. Root ignores all but a member's newest
+   * request.
+   */
   private serial = 0;
   /**
    * A recovery that completed just as this program abandoned it. The program's next `recover`
@@ -148,9 +154,9 @@ export class Collectives {
   }
 
   /**
-   * Returns `firstView`, setting it if this is the first operation. `view` is the latest view that
-   * the program has seen. The program expects every member that had joined by then to be still
-   * present.
+   * Returns `firstView`, and sets it on the program's first operation. It is the latest view up to
+   * which members have only joined and none has left, but no later than `view`, the latest view
+   * that the program has seen.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;

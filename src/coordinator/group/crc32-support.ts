@@ -1,7 +1,7 @@
 /**
- * Tracks which agents accept a CRC-32 in an envelope; releases before 0.4.0 require a SHA-256. An
- * agent announces support by creating an empty file in `payloads/`. Missing an announcement is
- * harmless: the slower SHA-256 is used.
+ * Tracks which agents accept a CRC-32 as the checksum of a large value's file; releases before
+ * 0.4.0 require a SHA-256. An agent announces support by creating an empty file in `payloads/`.
+ * Missing an announcement is harmless: the slower SHA-256 is used.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';

@@ -56,10 +56,7 @@ export class Departures {
     await this.directory.createOnce(pathOf(id, departure), bytes, options).catch(ignoreFailure);
   }
 
-  /**
-   * Determines how a member that is no longer in the view left. Confirming `lost` takes several
-   * seconds.
-   */
+  /** Determines how a former member left the group. Confirming `lost` takes several seconds. */
   of(id: string): Promise<Departure> {
     const lookup = this.lookups.get(id) ?? this.find(id);
     this.lookups.set(id, lookup);
@@ -83,8 +80,8 @@ export class Departures {
   }
 
   /**
-   * Returns null unless the member's complete record is visible on this host. Waiting for the
-   * record would delay the reporting of crashes.
+   * Reads the list of calls that a departed member accepted. Returns null unless the complete file
+   * is already visible on this host, because waiting for it would delay the reporting of crashes.
    */
   acceptedCallsOf(id: string): AcceptedCalls | null {
     this.listOnceFor([id]);

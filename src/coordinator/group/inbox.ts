@@ -40,11 +40,14 @@ interface StoredMessage {
   /** The sender's rank when the message arrived. */
   readonly rank: number;
   readonly tag: number;
-  /** Null if it was dropped to make room. */
+  /** Null if the value was dropped to make room for newer messages. */
   value: Carried | null;
   /** The number of the last recovery that the sender took part in. */
   readonly recovery: number;
-  /** The number of the recovery that made this message old, or Infinity. */
+  /**
+   * The number of the first recovery after this message was sent, or Infinity if there has been
+   * none.
+   */
   oldSince: number;
 }
 
@@ -255,7 +258,8 @@ export class MessageInbox {
     const { senders, receivers } = this;
     const { rosters, clock } = this.context;
     const mayFail = (filter: Filter): boolean => senders.failureIfAllIdle(filter) !== null;
-    // A member that polls may be working on a task, unless it has answered the last message to it.
+    // A member that polls for messages may be working on a task between polls. It counts as idle
+    // only if it has replied to the last message that this member sent it.
     const hasAnswered = (id: string): boolean => !senders.owesReply(id);
     if (rosters.current === rosters.first) return;
     this.isWatchingIdle = true;

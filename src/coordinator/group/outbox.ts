@@ -41,8 +41,8 @@ export class MessageOutbox {
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
-      // Without a fixed view, an unknown rank is reported as a membership change: the member may
-      // have left or not yet joined.
+      // If the program does not use a communicator, an unknown rank is reported as a membership
+      // change: the member may have left or not yet joined.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }
     this.senders.noteSent(id);

@@ -14,7 +14,10 @@ export class Recoveries {
   };
   onChange = (): void => {};
   private waiting: readonly string[] = [];
-  /** The number of the last recovery's outcome. Notices sent before that outcome are obsolete. */
+  /**
+   * The sequence number of the last recovery that root completed. Lists of blocked members that
+   * root sent before then are obsolete.
+   */
   private overBelow = 0;
   private ownRequests = 0;
 
@@ -25,7 +28,7 @@ export class Recoveries {
 
   noteWaiting({ after, members }: { readonly after: number; readonly members: string[] }): void {
     if (after < this.overBelow) return;
-    // Merge the lists, because notices may arrive out of order.
+    // Merge with the known list, because root's notifications may arrive out of order.
     this.waiting = [...new Set([...this.waiting, ...members])];
     this.onChange();
   }

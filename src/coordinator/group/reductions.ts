@@ -83,7 +83,8 @@ export class Reductions {
 
   /** Publishes rank 0's result. A null value makes the others reduce the inputs themselves. */
   publish(round: number, value: Carried | null): void {
-    // The previous result's file is still there if its last reader reduced the values itself.
+    // Remove the previous result's file. The last member to finish normally removes it, but not if
+    // that member reduced the inputs itself.
     if (this.last.value !== undefined) void this.context.store.release(this.last.value);
     this.last = value === null ? { round } : { round, value };
     this.published.notifyAll();

@@ -40,7 +40,7 @@ export class RootAnswers {
     this.onView();
   }
 
-  /** Whether members have made requests, so that more are likely. */
+  /** Whether any current member has posted a request. If so, more requests are likely to follow. */
   get isServing(): boolean {
     return this.entries.size > 0;
   }

@@ -119,7 +119,10 @@ export class Rosters {
     return view === undefined ? this.known() : this.at(view);
   }
 
-  /** `peer` is a rank, the endpoint of a rank, or an id. Undefined if the roster has no such rank. */
+  /**
+   * Resolves `peer`, which is a rank, an endpoint name such as `rank-2`, or a member id. Returns
+   * undefined if the roster has no such rank.
+   */
   idOf(peer: number | string, roster: Roster): string | undefined {
     const rank = rankOf(peer);
     return typeof rank === 'number' ? roster.ids[rank] : rank;

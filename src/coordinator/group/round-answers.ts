@@ -13,8 +13,8 @@ export interface Answered {
 }
 
 /**
- * Whether the shared outcome can serve as the reply. A withdrawal needs an individual reply,
- * because it may report a failure that root must acknowledge.
+ * Whether the collective's shared outcome can serve as the reply. A request to withdraw from the
+ * collective needs an individual reply, because it may report a failure that root must acknowledge.
  */
 const takesOutcome = (request: RootRequest): boolean => request.type !== 'withdraw';
 

@@ -43,11 +43,14 @@ interface Survivor {
 export interface Regrouping {
   /** Indexed by rank. */
   readonly survivors: readonly Survivor[];
-  /** The members before the recovery, as root's program knew them. A member without a completed round uses these. */
+  /**
+   * The members before the recovery, as last seen by root's program. A member that has not
+   * completed any round has no such list of its own, and uses this one.
+   */
   readonly former: Pick<Roster, 'ids' | 'hosts'>;
 }
 
-/** Root's own side of the collectives. */
+/** Root's state as an ordinary participant in the collectives. */
 interface OwnSide {
   readonly knowledge: KnownRoundState;
   readonly former: Roster;
@@ -109,8 +112,8 @@ export class RoundCoordinator {
    */
   private readonly serials = new Map<string, number>();
   /**
-   * Members that were already present when a round failed. They are not treated as newcomers, which
-   * would be exempt from that failure.
+   * Members that were already present when a round failed. That round must fail for them too,
+   * whereas members that joined later are unaffected.
    */
   private readonly expected = new Set<string>();
   private roster: Roster;
@@ -220,8 +223,9 @@ export class RoundCoordinator {
   }
 
   /**
-   * Called when a member reports a failed round. The members of its first view were expected in
-   * that round, so it must also fail for those that have not yet completed any round.
+   * Called when a member reports a failed round. Adds the members of the reporter's first view to
+   * `expected`. If one of them has already contributed as a newcomer, its contribution is
+   * discarded, so that the round fails for it too.
    */
   private noteExpected({ firstView }: Position): void {
     for (const id of this.context.rosters.at(firstView).ids) {
@@ -311,7 +315,7 @@ export class RoundCoordinator {
     this.hasTakenOver = true;
   }
 
-  /** Null if the member is gone. */
+  /** Fetches a member's last outcome and fault. Returns null if the member is gone. */
   private async ask(id: string): Promise<KnownRoundState | null> {
     const args = { type: 'ask', view: this.context.rosters.view };
     for (;;) {

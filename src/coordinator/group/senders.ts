@@ -17,7 +17,7 @@ import { describeRosterMember, type Roster } from './rosters.ts';
 export interface MessageSelector {
   /** The members to which the program's ranks refer. */
   readonly roster: Roster;
-  /** Whether these are the ranks of a communicator. */
+  /** True if the ranks belong to a communicator, and so never shift. */
   readonly isFixed: boolean;
   readonly from: number | string | undefined;
   readonly tag: number | undefined;

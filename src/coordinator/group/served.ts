@@ -53,7 +53,10 @@ export class ServedProcedures {
     this.procedures.set(name, declared);
   }
 
-  /** Resolves to the client's response, or to null if `signal` aborts first. */
+  /**
+   * Forwards a request to the program. Resolves to its response, or to null if `signal` aborts
+   * first.
+   */
   async ask(question: ProcedureRequest, signal: AbortSignal): Promise<Response | null> {
     if (signal.aborted) return null;
     this.lastId += 1;

@@ -33,7 +33,7 @@ type State = Omit<MemberState, 'schema' | 'at' | 'waits' | 'locks'> & {
   readonly locks: NamedLocks['held'];
 };
 
-/** The id of the member that an operation names. */
+/** The id of the member that a send, receive, probe or call is addressed to, if any. */
 const partnerOf = (rosters: Rosters, request: GroupOperation): string | undefined => {
   if (request.type === 'exchange' || request.type === 'recover' || request.type === 'iterate')
     return undefined;
@@ -121,7 +121,8 @@ export class StateFile {
     if (this.written !== null) await this.remove(this.written.path);
     const { rosters } = this.context;
     const predecessors = this.earlierMembers.filter((id) => !rosters.hasSeen(id));
-    // Acquiring a lock counts as taking over from all members that were lost before then.
+    // If the program acquired a lock after a member was lost, it evidently carried on without that
+    // member, so that member's file is removed too.
     const replaced = rosters.lossesUpTo(this.context.locks.lastGrantView);
     const lost = [...predecessors, ...replaced, ...rosters.knownLosses];
     if (lost.length > 0) await this.removeStatesOf((id) => lost.includes(id));

@@ -173,8 +173,8 @@ export class ValueStore {
   }
 
   /**
-   * Asks the client to confirm that it has read these values. `read` resolves to its answer, or at
-   * once if no value is packed.
+   * Creates a receipt, with which the client confirms that it has read these values. `read`
+   * resolves to the confirmation, or immediately if all the values are plain JSON.
    */
   receiptFor(values: readonly LineValue[]): {
     fields: { receipt?: number };

@@ -23,11 +23,11 @@ export interface LifecycleControl extends MemberControl {
    */
   readonly calls?: CallsControl;
   /**
-   * Receives a function that reads the master's counters at any time, even after it exits. A master that
-   * was dropped and joins again calls this again, and its counters restart at 0.
+   * Receives a function that reads the master's counters at any time, even after it exits. If the
+   * master is dropped and rejoins, this callback is invoked again and the counters restart at 0.
    */
   readonly onCounters?: (read: () => MasterCounters) => void;
-  /** @internal Connects an agent, whose calls outlive views. */
+  /** @internal Hooks for an agent, which needs RPCs that survive view changes. */
   readonly member?: MemberHooks;
   /**
    * Called before this master starts a run on its own. If it returns false, the master exits as if

@@ -1,10 +1,10 @@
-/** The counters of a master's renewals and calls. */
+/** Counters for a master's lock proof renewals and RPCs. */
 import type { CallCounters } from '../rpc/index.ts';
 import type { RenewalTotals } from '../proof/prover.ts';
 
-/** The renewals of the lock's proof, summed over all views of a master. */
+/** Counters for lock proof renewals, summed over all views in which the master took part. */
 export interface RenewalCounters {
-  /** The last completed generation. It restarts at 0 in each view. */
+  /** The sequence number of the last completed proof. It restarts at 0 in each view. */
   readonly generation: number;
   /** How many renewals were started. */
   readonly attempts: number;
@@ -22,7 +22,10 @@ export interface RenewalCounters {
 
 /** The counters available through `onCounters`. */
 export interface MasterCounters {
-  /** Null while there has been nothing to renew, as on one client. */
+  /**
+   * Null if no proof has needed renewal, for example because all masters share one file system
+   * client.
+   */
   readonly renewals: RenewalCounters | null;
   /** The counters of this master's calls. */
   readonly calls: CallCounters;

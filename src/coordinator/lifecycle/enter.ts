@@ -55,7 +55,7 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
   readonly isolatedCode?: ErrorCode;
   /** See `MemberContext`. */
   readonly isReturning?: boolean;
-  /** Reads the requests of users while the master waits for a view. */
+  /** Reads user requests, such as `stop`, while the master waits for a view. */
   readonly requests?: {
     begin(ports: ControlPorts): Promise<void>;
     refreshIfDue(ports: ControlPorts): Promise<void>;
@@ -239,8 +239,8 @@ const checkMayJoin = (options: MembershipOptions, observation: LocalObservation)
 };
 
 /**
- * Every master creates these at startup, so that it never looks one up while it is missing and
- * caches that result [P-2].
+ * Every master creates these directories at startup. Looking one up before it exists could leave a
+ * stale "not found" entry in the client's cache [P-2].
  */
 const FIXED_DIRECTORIES = [
   layout.registers,

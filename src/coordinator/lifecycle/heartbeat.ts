@@ -13,8 +13,8 @@ import { largeViewBeatMs } from '../members/rules/intervals.ts';
 const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
 
 /**
- * Whether the heartbeat may slow down. True during a view's first proof, unless the masters need
- * more writes to agree on a write mode (`carrier`) [P-16].
+ * Whether the heartbeat may slow down. True during a view's first proof, provided that this master
+ * rewrites its state file in place and has no change of write mode (`carrier`) to announce [P-16].
  */
 const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
   if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;

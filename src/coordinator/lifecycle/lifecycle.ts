@@ -52,7 +52,10 @@ export class MasterLifecycle {
   hasBegun = false;
   readonly past = new PastMembers();
   readonly callTally = new CallTally();
-  /** Null unless this master's program makes or answers calls. */
+  /**
+   * Tracks the peers with which this master exchanges calls. Null unless its program makes or
+   * answers calls.
+   */
   readonly partners: Partners | null;
   /** Null unless this master is an agent. */
   readonly memberCalls: MemberCallService | null;
@@ -65,7 +68,10 @@ export class MasterLifecycle {
   private current: LifecycleState;
   /** The prover of the most recently proved view. */
   private prover: Prover | null = null;
-  /** Null unless a proof has gone unanswered since the last successful one. */
+  /**
+   * Limits how long a proof that timed out is retried. Null if no proof has timed out since the
+   * last successful one.
+   */
   private retries: ProofRetries | null = null;
   /**
    * Set when this master has missed heartbeats for so long that it may have been evicted. Cleared
@@ -109,8 +115,8 @@ export class MasterLifecycle {
   private renewRunPermit(safeForMs: number): void {
     if (this.silence !== null) return;
     const nowMs = this.firstMembership.ports.clock.now();
-    // An exiting master no longer checks its membership, so it must not renew a permit that has
-    // expired.
+    // An exiting master no longer checks whether it has been evicted, so it must not extend
+    // `permittedUntilMs` once that time has passed.
     if (isExiting(this.current) && nowMs > this.permittedUntilMs) return;
     this.permittedUntilMs = nowMs + safeForMs;
     this.work.permitRunning?.(safeForMs);
@@ -145,7 +151,7 @@ export class MasterLifecycle {
     this.firstMembership.ports.wakeup.nudge();
   }
 
-  /** Writes the lifecycle and the stop request to the register if either changed. */
+  /** Writes the lifecycle state and the stop request to the register if either has changed. */
   private publishState(): void {
     const { own } = this.firstMembership;
     const lifecycle = lifecycleOf(this.current) ?? own.current.lifecycle;
@@ -209,7 +215,10 @@ export class MasterLifecycle {
       this.retries ??= ProofRetries.untilOutageTimeout(outageTimeoutMs, cause);
   }
 
-  /** Like `suspend`, for a view that did not open within `proofMs`. */
+  /**
+   * Like `suspend`, for a new view in which the initial proof did not complete. `proofMs` is the
+   * time spent on that proof.
+   */
   suspendUnopened(cause: FlockstepError, expectsViewChange: boolean, proofMs: number): void {
     const isFirst = this.retries === null;
     this.suspend(cause, expectsViewChange);
@@ -221,7 +230,10 @@ export class MasterLifecycle {
     }
   }
 
-  /** Called periodically while a view opens. Throws if this master must stop waiting for a proof. */
+  /**
+   * Called periodically while a new view is being proved. Throws if this master must stop waiting
+   * for the proof.
+   */
   checkRetries(elapsedMs: number): void {
     const { retries } = this;
     if (retries === null || (this.current.stage !== 'opening' && retries.awaitsMember)) return;
@@ -239,7 +251,7 @@ export class MasterLifecycle {
     const { stopRequest } = this.current;
     if (!ridesOutOutages(options)) return false;
     if (control.now.aborted || stopRequest === 'now') return true;
-    // An agent that leaves may still owe its peers answers.
+    // An agent never counts as idle here, because its peers may still be waiting for its replies.
     const isIdle = control.member === undefined && this.work.isSettled;
     return isIdle && (isAskedToStop(control) || stopRequest !== 'none');
   }

@@ -40,8 +40,8 @@ const CALL_TURN_MS_MIN = 5;
  */
 const MAIL_ONLY_MS = 100;
 /**
- * How long root waits for the votes of the last ballot. A limit is needed because masters that
- * predate `--makes` never vote while stopping.
+ * How long root waits for the votes of the final ballot (see `isLastBallotDue`). A limit is needed
+ * because masters of releases that predate `--makes` never vote while stopping.
  */
 const LAST_BALLOT_MS = 2_000;
 

@@ -59,7 +59,8 @@ export type WorkSummary = ReportedCounts &
 
 export const reportedCounts = (counts: LedgerCounts): ReportedCounts => ({
   items: counts.items,
-  // A commit is irreversible, so users see a committing item as done.
+  // An item that is committed but not yet published (`committing`) is reported as done, because a
+  // commit is irreversible.
   done: counts.done + counts.committing,
   failed: counts.failed,
   ...(counts.setAside === undefined ? {} : { setAside: counts.setAside }),

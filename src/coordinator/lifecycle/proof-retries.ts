@@ -38,7 +38,9 @@ export class ProofRetries {
     return new ProofRetries(QUICK_RETRIES * proofMs, cause);
   }
 
-  /** Throws the failure that started the retries once the time is used up. */
+  /**
+   * Adds to the time spent. Once the limit is reached, throws the error that started the retries.
+   */
   spend(elapsedMs: number): void {
     this.spentMs += elapsedMs;
     if (this.spentMs >= this.limitMs) throw this.failure;

@@ -1,13 +1,13 @@
 /**
  * The `qualify` command: enters a view, proves the lock, renews the proof as often as requested and
- * leaves, without running workers [P-120]. Each proof is one generation. It writes only a new view
- * and its evidence, never the ledger.
+ * leaves, without running workers [P-120]. Each proof is called a generation. The command stores
+ * only a new view and the evidence of its proofs, and never touches the ledger.
  *
  * Guarantee: `runQualification` never rejects, and all masters that are not interrupted exit with
  * the same code [P-121]: 0 if verified, 1 if there is only one client, 65 for any failure after the
  * masters have found each other, and 75 for a timeout without a lock failure.
  *
- * A master that loses contact during the final exchange may not find out that the others completed
+ * A master that loses contact during the final barrier may not find out that the others completed
  * it.
  */
 import { FlockstepError, isFlockstepError, messageOf, hasCode } from '../../base/errors/errors.ts';
@@ -67,7 +67,7 @@ export interface QualificationSummary {
   readonly result: ProofResult;
   /** All generations in order, including the initial proof. */
   readonly generations: readonly GenerationSummary[];
-  /** Host descriptions by rank, of the masters that reported one. */
+  /** The host description of each master that reported one, by rank. */
   readonly facts: ReadonlyMap<number, HostFacts>;
   readonly visibility: Visibility | null;
   readonly elapsedMs: number;
@@ -75,7 +75,7 @@ export interface QualificationSummary {
 
 /** How a proof of the lock ended. `runQualification` resolves to it. */
 export interface QualificationOutcome extends Pick<MasterOutcome, 'exitCode' | 'error' | 'rank'> {
-  /** Null when the masters did not meet. */
+  /** Null if the masters did not find each other. */
   readonly summary: QualificationSummary | null;
 }
 
@@ -181,7 +181,7 @@ class QualificationRun {
     if (failure.error !== null) throw failure.error;
   }
 
-  /** A final exchange ensures that no master reports success while another has failed. */
+  /** Waits at a final barrier, so that no master reports success while another has failed. */
   private async leave(): Promise<void> {
     const { membership, failure, prover } = this;
     const exchange = prover.exchange(membership.options.clusterTimeoutMs);

@@ -18,7 +18,10 @@ import type { ViewMembership } from '../members/membership.ts';
 /** The job runner's state and controls that a ballot uses. */
 export interface BallotWork {
   readonly positions: () => readonly number[];
-  /** True if a member reports having read its shards up to `positions`. */
+  /**
+   * True if the member reports having read its shards up to `positions`, the highest known
+   * transaction number in each shard.
+   */
   readonly hasRead: (rank: number) => boolean;
   /** Digest of the positions. */
   readonly ledger: () => string;
@@ -58,7 +61,10 @@ export class Quiescence {
     this.context.setFrozen(false);
   }
 
-  /** Advances the protocol. Returns the proof once all masters have committed. Throws E_CONTROL. */
+  /**
+   * Advances the ballot. Returns the record of the agreement once all masters have committed, and
+   * null until then. Throws E_CONTROL if a master retracts its vote.
+   */
   step(): QuiescenceProof | null {
     const idle = this.context.idle();
     // Fast path: a busy master with no ballot to answer has nothing to do.

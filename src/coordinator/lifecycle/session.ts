@@ -132,8 +132,8 @@ export class MasterSession {
     const alone = kind === 'left';
     lifecycle.dispatch({ kind: 'finished' });
     await this.endMemberCalls({ isOrderly: true });
-    // A master that leaves alone exits its main loop by an exception, so calls and work are still
-    // open.
+    // If only this master is leaving, its main loop ended with an exception, so its calls and work
+    // still have to be shut down.
     if (alone) await Promise.all([viewRun.endCalls(), this.stopWork()]);
     viewRun.prover.reportRenewals();
     const exchange: OrderlyExit['exchange'] = (statistics) =>
@@ -240,7 +240,8 @@ const nextMembership = async (
 };
 
 /**
- * Drops the shard counts from a work report: shard owners change, so they would be counted twice.
+ * Adapts this master's published work status for the next view. The item counts of its shards are
+ * dropped, because the shards get new owners and would otherwise be counted twice.
  */
 const workForNextView = (
   { home: _, totals: __, ...work }: NonNullable<Frame['work']>,

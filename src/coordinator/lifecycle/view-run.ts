@@ -54,7 +54,8 @@ export type ViewRunOutcome =
 /** Poll interval while a view opens. */
 const POLL_MS = 100;
 /**
- * How often root checks for calls from outside the view while it expects one from a user's command.
+ * How often root checks for calls from outside the view while it expects one, for example from a
+ * CLI command.
  */
 const CALLER_LISTING_MS = 1_200;
 
@@ -169,7 +170,10 @@ export class ViewRun {
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }
 
-  /** True if `error` is the eviction that this master requested, and it had no work in progress. */
+  /**
+   * True if this master was dropped from the view because it asked to leave, and it has no work in
+   * progress.
+   */
   private hasLeft(error: unknown): boolean {
     const { lifecycle } = this;
     return (
@@ -233,7 +237,7 @@ export class ViewRun {
     ports.wakeup.nudge();
   }
 
-  /** Polls the registers that no exchange has just polled. */
+  /** Polls the registers that have not been read recently, for example by an exchange. */
   private async pollUnread(pauseMs: number): Promise<void> {
     const { peers, ports, options } = this.membership;
     // Heartbeats are never written more often than this, so extra reads would only load the server.

@@ -25,7 +25,10 @@ export interface MemberWork {
   readonly isSettled: boolean;
   /** Starts, pauses or stops the work when the master's state has changed. */
   apply(effect: MasterEffect): void;
-  /** Called after each heartbeat. Running commands must be suspended unless it is called again in time. */
+  /**
+   * Called after each heartbeat, to let the commands run for another `forMs`. They must be
+   * suspended if that time passes without a further call.
+   */
   permitRunning?(forMs: number): void;
 
   /** Called before the lock is proved in a view. */
@@ -77,15 +80,18 @@ export interface ViewParts {
 
 /** Hints that determine how often a master polls for peer updates and calls. */
 export interface PollHints {
-  /** Root's report on all members. */
+  /** The combined work status of all members, as published by root. */
   readonly all: NonNullable<Frame['work']>['all'] | null;
   /** True while the work waits for the peers. */
   readonly isWaiting: boolean;
   /** True while a free worker waits for the peers to add their inputs. */
   readonly awaitsItems: boolean;
-  /** True if a user's command is likely to call soon. */
+  /** True if a CLI command is likely to make an RPC to this master soon. */
   readonly expectsCall: boolean;
-  /** A change of this value restarts the backoff. */
+  /**
+   * Summarizes the state of the work. Whenever the value changes, the polling interval is reset to
+   * its minimum.
+   */
   readonly key: () => unknown;
 }
 
@@ -97,9 +103,12 @@ export interface ViewWork {
     readonly activeItems: () => number;
     readonly procedures: readonly Procedure[];
   };
-  /** True if a stopping master need not wait for its work. */
+  /** True if no work remains that a stopping master would have to wait for. */
   readonly isDrained: boolean;
-  /** True if the time limit is stopping the job, which may still end as finished [P-179]. */
+  /**
+   * True if the job is stopping at its time limit, but may have no items left and so still count as
+   * finished [P-179].
+   */
   readonly mayEndInStop: boolean;
   readonly polling: PollHints;
 

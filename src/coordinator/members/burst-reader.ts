@@ -1,10 +1,15 @@
 /**
- * Polls one peer's register with direct reads during a burst: a quick series of short frames that
- * announce mail [P-340]. A poll reads only the start of the line that the next frame will replace.
+ * Polls one peer's register cheaply during a burst of RPC traffic [P-340]. A register is the file
+ * in which a master publishes its state and announces its RPC messages. Each write is a frame, and
+ * frames alternate between the file's two fixed-size lines. A burst is a quick series of short
+ * frames whose RPC announcements change.
  *
- * Guarantee: it accepts only valid frames, and decides nothing else. After any other result, and once
- * the burst ends, the caller reads by name. Not guaranteed: that a poll which closely follows another
- * finds the newer of two new frames. The next poll does.
+ * A normal poll reopens the file and reads all of it. This reader instead keeps the file open, and
+ * uses direct I/O to read only the start of the line that the next frame will replace.
+ *
+ * Guarantee: only valid frames are accepted. If a read fails or finds anything else, or once the
+ * burst ends, the caller falls back to normal polls. If two new frames are written between closely
+ * spaced polls, the newer one may be found only by the following poll.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { DirectFile } from '../../base/ports/directory.ts';
@@ -13,24 +18,37 @@ import type { Frame } from '../../base/records/record-kinds.ts';
 import type { PeerRegister } from './peers.ts';
 import { capacityOf, decodeLine } from './rules/register.ts';
 
-/** A single call changes the announcements twice: when it is made, and when it is withdrawn. */
+/**
+ * The number of frames that starts a burst. An isolated call must not start one, and produces two
+ * frames: one that announces the call and one that removes it.
+ */
 const BURST_FRAMES_MIN = 3;
 /**
- * After a burst, the client's cache must read the whole register once more. Writes spend extra bytes
- * only after direct reads have saved that much.
+ * The number of frames that makes a burst long. Direct reads pay off only from here on, because the
+ * client's cache must fetch the whole register again after a burst. Until then, this master does
+ * not switch to burst writes, which transfer extra bytes.
  */
 const LONG_BURST_FRAMES_MIN = BURST_FRAMES_MIN + 2;
-/** A pause of this length ends a burst. It is a quarter of the shortest TTL. */
+/** A pause of this length ends a burst. It is a quarter of the shortest allowed member TTL. */
 const BURST_GAP_MS = 2 * HEARTBEAT_MS;
-/** The file is reopened this often, so that a removed or replaced name is noticed. */
+/** The file is reopened this often, to detect whether it has been removed or replaced. */
 const REOPEN_MS = 2_000;
-/** A caller that polls again within this time is waiting for mail, and will go on polling. */
+/**
+ * A caller that polls again within this time is assumed to be waiting for an RPC message, and to
+ * keep polling.
+ */
 const QUICK_POLL_MS = 100;
 /** How much longer than its predecessors a frame may be and still be read directly. */
 const GROWTH_BYTES = 512;
-/** After this many polls without a new frame, a poll first checks the old frame's digest. */
+/**
+ * After this many polls without a new frame, each poll first reads only the old frame's digest, and
+ * stops there if it is unchanged.
+ */
 const EMPTY_POLLS_MAX = 4;
-/** The end of a frame's text, which lies within its digest. */
+/**
+ * How many bytes at the end of a frame are compared to detect a change. They are part of the
+ * frame's digest.
+ */
 const DIGEST_PART_BYTES = 32;
 
 type Read = (offset: number, length: number) => Promise<Uint8Array | null> | Uint8Array | null;
@@ -66,7 +84,10 @@ export class BurstReader {
     return (this.burst?.frames ?? 0) >= LONG_BURST_FRAMES_MIN;
   }
 
-  /** Begins, continues or ends the burst according to the newest frame, whoever has read it. */
+  /**
+   * Starts, continues or ends the burst based on the newest known frame, whether this reader or a
+   * normal poll found it.
+   */
   observe(): void {
     if (this.burst !== null && this.clock.now() - this.burst.lastAtMs >= BURST_GAP_MS) this.end();
     const { frame, movedAt } = this.register;
@@ -85,7 +106,7 @@ export class BurstReader {
     if (this.burst !== null) this.burst.longestBytes = Math.max(this.burst.longestBytes, bytes);
   }
 
-  /** Resolves to false if the caller must read the register by name. */
+  /** Polls with direct reads. Resolves to false if the caller must fall back to a normal poll. */
   async poll({ inPool }: { readonly inPool: boolean }): Promise<boolean> {
     const { register, clock } = this;
     const isQuick = clock.now() - register.polledAt < QUICK_POLL_MS;

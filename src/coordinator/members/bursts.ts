@@ -1,4 +1,8 @@
-/** Keeps a `BurstReader` for each register that may be read directly [P-340]. */
+/**
+ * Manages a `BurstReader` for each peer register (state file) that can be read with direct I/O.
+ * During a burst, a period of rapid RPC traffic, such reads are cheaper than normal polls, which
+ * reopen and read the whole file [P-340].
+ */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { OpenDirect } from '../../base/ports/directory.ts';
 import { BurstReader } from './burst-reader.ts';
@@ -13,7 +17,7 @@ export class Bursts {
     this.clock = clock;
   }
 
-  /** Whether any followed register is in a long burst. */
+  /** Whether any monitored register is in a sustained burst (see `BurstReader.isInLongBurst`). */
   hasLongBurst(): boolean {
     for (const reader of this.readers.values()) {
       reader.observe();
@@ -22,7 +26,7 @@ export class Bursts {
     return false;
   }
 
-  /** Looks for bursts in these registers, and closes all others. */
+  /** Monitors these registers for bursts, and closes the readers of all others. */
   follow(registers: readonly PeerRegister[], open: OpenDirect): void {
     const { readers, clock } = this;
     for (const register of readers.keys()) if (!registers.includes(register)) this.drop(register);
@@ -32,10 +36,14 @@ export class Bursts {
     for (const reader of readers.values()) reader.observe();
   }
 
-  /** Polls the registers that are in a burst. Resolves to those that must still be read by name. */
+  /**
+   * Polls the registers that are in a burst. Resolves to the registers that still need a normal
+   * poll.
+   */
   async poll(registers: readonly PeerRegister[]): Promise<PeerRegister[]> {
     const direct = registers.filter((register) => this.readers.get(register)?.isInBurst === true);
-    // The first is always read on this thread, which keeps its measured read time current.
+    // Use the thread pool if sequential reads would be too slow. The first register is always read
+    // on this thread, which keeps its measured read time current.
     const isConcurrent = isSequentialTooSlow(direct.length, direct[0]?.readMs ?? 0);
     const remaining = new Set(registers);
     await Promise.all(

@@ -35,9 +35,12 @@ const LISTING_MS = 800;
 const ANSWER_MS = 2_000;
 /** Upper bound of the exponential backoff for unreadable candidates. */
 const RETRY_MS_MAX = 30_000;
-/** Maximum number of views read per call; a long history takes several calls. */
+/**
+ * The maximum number of views that one `PastMembers.load` call reads. A long history takes several
+ * calls.
+ */
 const VIEWS_PER_CALL = 64;
-/** Number of calls in which an unreadable view is tried before it is skipped. */
+/** How many times `PastMembers.load` tries an unreadable view before skipping it. */
 const TRIES_MAX = 20;
 
 interface Candidate {
@@ -209,7 +212,10 @@ export class Candidates {
         this.ports.directory.remove(invitationPath(run, invitation)).catch(ignoreFailure);
   }
 
-  /** Makes one attempt, because retrying would stall the main loop. A later listing tries again. */
+  /**
+   * Reads a candidate's roster record. Does not retry, because that would stall the main loop; the
+   * next listing tries again.
+   */
   private read(incarnation: string): void {
     const { directory, clock } = this.ports;
     const { run } = this.view;

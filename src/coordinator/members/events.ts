@@ -54,7 +54,10 @@ export type MasterEvent =
       readonly kind: 'renewals';
       readonly metrics: RenewalMetrics;
       readonly quarantined: number;
-      /** The master's last proof has failed. `metrics` then has its generation. */
+      /**
+       * True if the master's last proof failed. `metrics.generation` then identifies the failed
+       * proof.
+       */
       readonly hasFailed: boolean;
       /** The cause of the last failure in any view, or ''. */
       readonly lastFailure: string;
@@ -87,7 +90,10 @@ export type MasterEvent =
       readonly failed: number;
       /** Items among `done` that this run does not select. Omitted if there are none. */
       readonly earlier?: number;
-      /** Open or failed items that this run does not select, so far. Omitted if there are none. */
+      /**
+       * The unfinished or failed items found so far that this run does not select. Omitted if there
+       * are none.
+       */
       readonly setAside?: number;
       /** The job's records are still being read, so the figures may be too low. */
       readonly isOpening?: true;
@@ -101,11 +107,14 @@ export type MasterEvent =
       /** Present if the job is an exploration. */
       readonly campaign?: Campaign;
       /**
-       * Computes the position of the first open input in the shards that this master owns. Returns
-       * Infinity if none is open, and 0 while inputs are still being listed.
+       * Computes the position of the first unfinished input in the shards that this master owns.
+       * Returns Infinity if there is none, and 0 while inputs are still being listed.
        */
       readonly firstOpen?: () => number;
-      /** Computes whether no pending item fits any host. Present if items have their own needs. */
+      /**
+       * Computes whether every pending item needs more resources than any host has. Present only if
+       * resource requirements are set per item.
+       */
       readonly areAllTooLarge?: () => boolean;
       /** Computes whether every other member is leaving or gone. */
       readonly isLastToStay?: () => boolean;
@@ -176,7 +185,7 @@ export interface RunSummary {
   readonly clients: number;
   /** Whether any master used a synthetic client identity, as tests do. */
   readonly syntheticTopology: boolean;
-  /** Whether the lock was proved to exclude across two or more clients. */
+  /** Whether the lock was proved to provide mutual exclusion between two or more clients. */
   readonly verified: boolean;
   /** The lock type of the last proof. Omitted if no proof started. */
   readonly lock?: LockKind;
@@ -196,8 +205,8 @@ export interface RunSummary {
   /** How many items have failed permanently. */
   readonly failed: number;
   /**
-   * Open or failed items that this run does not select; `items` excludes them. Omitted if there are
-   * none.
+   * Unfinished or failed items that this run does not select; `items` excludes them. Omitted if
+   * there are none.
    */
   readonly setAside?: number;
   /** Items among `done` that this run does not select. Omitted if there are none. */

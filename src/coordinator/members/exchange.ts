@@ -28,15 +28,16 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
   readonly size: number;
   readonly own: OwnRegister;
   readonly peers: Peers;
-  /** Receives a debug message when root rejects a message from another generation or view. */
+  /** Receives a debug message when root rejects a message that belongs to another proof or view. */
   readonly log?: Log;
   /** The reason to abandon the exchange, such as a view change, or null. */
   readonly interrupted?: () => string | null;
   /** Whether a peer's failure with this code ends the exchange. By default every failure does. */
   readonly countsFailure?: (code: string) => boolean;
   /**
-   * For background exchanges: the minimum sleep between polls, as a fraction of the remaining time,
-   * so that any number of exchanges fits one deadline. By default polls begin as fast as possible.
+   * For background exchanges: the minimum sleep between polls, as a fraction of the time left until
+   * the deadline. Sleeps therefore shrink as the deadline nears, and leave time for later phases.
+   * By default, polling starts as fast as possible.
    */
   readonly sleepFraction?: number;
   /** The sleep between polls in a large view. */
@@ -119,9 +120,9 @@ const failedDecision = (context: ExchangeContext, error: string): Failed => {
 };
 
 /**
- * Writes root's decision to its register. Records that do not fit go to a file named by their
- * digest. A failed decision also includes the previous decision, which a slow peer may not have
- * read yet.
+ * Writes root's decision to its register. If the collected messages do not fit, they go to a
+ * payload file named after their digest. A failure also includes the previous decision, which a
+ * slow peer may not have read yet.
  */
 const publishDecision = async (
   { own, directory }: ExchangeContext,
@@ -251,7 +252,7 @@ const exchangeAsPeer = async (
 };
 
 /**
- * Creates an exchange, bound to a token that identifies its generation and view, and to an absolute
+ * Creates an exchange, bound to a token that identifies its proof and view, and to an absolute
  * deadline on this master's monotonic clock.
  */
 export const createExchange =

@@ -53,7 +53,7 @@ export interface MemberControl {
   readonly onRan?: (durationMs: number) => void;
   /** Called, perhaps several times, when the time limit (`maxTime`) asks this master to leave. */
   readonly onTimeUp?: () => void;
-  /** @hidden Lets the command line follow each attempt. */
+  /** @hidden Lets the CLI observe each attempt. */
   readonly attempts?: AttemptListener | undefined;
 }
 

@@ -7,7 +7,7 @@ import type { LockOption } from '../../base/records/lock-kinds.ts';
 
 /** Options of every master that enters a view, whether it runs a job or only proves the lock. */
 export interface MembershipOptions {
-  /** The name under which the masters meet. Default: 'default'. */
+  /** The name of the run, which the masters use to find each other. Default: 'default'. */
   readonly run: string;
   /** The number of masters. Default: 1. */
   readonly size: number;
@@ -19,8 +19,8 @@ export interface MembershipOptions {
    */
   readonly epoch: string | null;
   /**
-   * Makes the master join those that are running in the directory, or start alone if there are none.
-   * With `anyRun`, it joins them even if they have another `run`.
+   * Makes the master join the masters already running in the directory, or start alone if there are
+   * none. With `anyRun`, it joins them even if their `run` differs.
    */
   readonly join?: { readonly anyRun: boolean };
   /** A lost master ends the run on all masters (75), instead of being evicted [P-183]. */

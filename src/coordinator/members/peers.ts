@@ -39,8 +39,8 @@ const FRAME_FILES_MAX = 512;
 const PREDECESSORS = 3;
 
 /**
- * After an outage, the first new frame may predate it, and the second may be the write that hung. The
- * third shows that the peer is running again.
+ * How many new frames prove that a peer has recovered from an outage. The first may predate the
+ * outage and the second may be the write that hung, so three are needed.
  */
 const FRAMES_AFTER_OUTAGE = 3;
 
@@ -171,7 +171,8 @@ export class PeerRegister {
 
   private read(): void {
     const now = this.clock.now();
-    // A master that uses fresh names still writes its heartbeats in place [P-18].
+    // Even in `fresh-name` mode, a master still writes its heartbeats to the register file itself
+    // [P-18].
     if (this.uses !== 'fresh-name' || now - this.readInPlaceAtMs >= HEARTBEAT_MS) {
       this.readInPlaceAtMs = now;
       const beganMs = this.prefetched?.beganMs ?? now;
@@ -207,7 +208,8 @@ export class PeerRegister {
     for (const sequence of this.listFrameFiles(known)) {
       const path = layout.trailFrame(this.incarnation, sequence);
       const bytes = this.directory.readFresh(path, FRAME_BYTES_MAX);
-      // The file was removed or is half written. The next poll finds it whole, or a newer one.
+      // Skip a file that was removed or is half written. The next poll finds the complete file or a
+      // newer one.
       if (bytes === null) continue;
       const line = decodeLine(bytes, this.frame);
       if (line.kind !== 'frame' || line.frame.sequence !== sequence) continue;

@@ -42,7 +42,8 @@ const SEAL_BYTES_MAX = 256;
 const FRAME_VERSION = FRAME.schema as Frame['schema'];
 
 /**
- * Returns the canonical text of the frame's `calls` list within `roomBytes`, or '' for no calls.
+ * Returns the canonical JSON of the frame's `calls` field, which lists this master's RPC messages.
+ * The text must fit in `roomBytes`, and is '' if there are no messages.
  */
 export type CallAnnouncer = (roomBytes: number) => string;
 
@@ -54,7 +55,7 @@ export type CallAnnouncer = (roomBytes: number) => string;
 const FENCE_SHARE = 0.9;
 
 /**
- * With fresh names, the interval between in-place writes. It allows for a heartbeat timer that
+ * The interval between in-place writes in `fresh-name` mode. It allows for a heartbeat timer that
  * fires early.
  */
 const IN_PLACE_MS = 0.8 * HEARTBEAT_MS;
@@ -154,7 +155,7 @@ export class OwnRegister {
     return this.state;
   }
 
-  /** The highest sequence that readers may have seen. */
+  /** The highest sequence number that readers may have seen. */
   get written(): number {
     return this.sequence;
   }
@@ -177,7 +178,10 @@ export class OwnRegister {
     this.state = { ...this.state, ...patch };
   }
 
-  /** Marks the next frame as part of a burst, which peers on other clients read directly [P-341]. */
+  /**
+   * Marks the next frame as part of a burst of RPC traffic, during which peers on other clients
+   * read the register with direct I/O [P-341].
+   */
   markBurst(): void {
     this.isNextInBurst = true;
   }
@@ -319,7 +323,7 @@ export class OwnRegister {
   private send(line: Uint8Array, sequence: number, goesInPlace: boolean): void {
     const { uses } = this.state.carrier;
     const goesFresh = uses !== 'in-place' || this.announced !== 'in-place';
-    // With fresh names, waiting readers poll the frame files, so write those first.
+    // In `fresh-name` mode, waiting readers poll the frame files, so write the frame file first.
     const isFreshFirst = uses === 'fresh-name';
     const isSent = isFreshFirst && this.writeFrameFile(line, sequence);
     if (goesInPlace || !isSent) this.writeInPlace(line, sequence);
@@ -328,7 +332,8 @@ export class OwnRegister {
 
   private writeInPlace(line: Uint8Array, sequence: number): void {
     const atMs = this.options.clock.now();
-    // A reader can miss a burst write until the next write, and none follows the last frame [P-341].
+    // A frame written in burst mode may stay invisible to a reader until the next write. The
+    // master's final frame is therefore always written normally [P-341].
     const inBurst = this.isNextInBurst && !hasMasterExited(this.state);
     this.options.writer.write(line, sequence, inBurst);
     this.inPlace = { sequence, atMs, lifecycle: this.state.lifecycle };
@@ -387,7 +392,10 @@ const withoutWorkStatus = (state: FrameState): FrameState => {
   return { ...state, work };
 };
 
-/** Only error texts (up to 512 characters of several bytes each) can outgrow a register. */
+/**
+ * The length to which error texts are truncated if a frame does not fit. Only these texts (up to
+ * 512 characters of several bytes each) can overflow a register.
+ */
 const SHORT_TEXT_CHARACTERS = 48;
 
 const withShortTexts = (full: FrameState): FrameState => {

@@ -43,8 +43,8 @@ export interface Joined {
 
 const announce = async (context: RendezvousContext): Promise<Roster> => {
   const { directory, roster, own } = context;
-  // The very first write must announce the write mode, because some clients cache a file's first
-  // contents forever [P-15].
+  // The very first write must already announce the write mode (whether updates rewrite this file or
+  // go to new files), because some clients cache a file's first contents forever [P-15].
   own.beat();
   own.flush();
   await directory.makeContainers([layout.roster(roster.run)]);

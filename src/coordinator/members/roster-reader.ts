@@ -102,7 +102,7 @@ export interface RendezvousContext extends ControlPorts {
   readonly onWait: (why: string) => void;
 }
 
-/** The phase under which a candidate's register lists the masters that it has seen. */
+/** The `phase` label of the message in which a candidate lists the masters that it has seen. */
 export const SEEN_PHASE = 'rendezvous';
 export const NO_TOKEN = '0'.repeat(64);
 /** The most incarnations that fit into a register. */
@@ -177,8 +177,8 @@ export class RosterReader {
   /** The incarnations in this run's roster that are not members of the latest view, in order. */
   private candidates: readonly string[] = [];
   /**
-   * The candidates that may be the gatherer. Empty if this master is the gatherer, or has not found
-   * one.
+   * The other candidates that may be the gatherer. Empty if this master is the gatherer, or has not
+   * found one.
    */
   private gatherers: readonly string[] = [];
   /** The latest view known not to include this candidate; null before the first poll. */
@@ -293,7 +293,7 @@ export class RosterReader {
   /**
    * The registers to poll. A master joining a large view polls other members only while root is
    * silent. In a small run, each candidate polls the others until they have answered it, so that it
-   * can report who is missing or differs.
+   * can report missing masters and mismatched options.
    */
   private get due(): PeerRegister[] {
     if (this.gatherers.length > 0) {
@@ -315,7 +315,10 @@ export class RosterReader {
     return other === undefined ? all : [root, other];
   }
 
-  /** The first members of the latest view, each with the last sequence number read. */
+  /**
+   * The lowest-ranked members of the latest view, each with the last sequence number read from its
+   * register.
+   */
   get heard(): RendezvousMessage['heard'] {
     return this.members.slice(0, ANSWERED_MAX).flatMap((incarnation) => {
       const sequence = this.registers.get(incarnation)?.frame?.sequence;

@@ -79,7 +79,10 @@ export interface ViewChangeContext {
   readonly mayJoinWithChange: () => boolean;
   /** True while a renewal is in flight. It ends by its deadline, and may end the job. */
   readonly isRenewing: () => boolean;
-  /** Null until the view is open. */
+  /**
+   * Returns the reviewer of probations, or null until the lock is proved and the job is open in
+   * this view.
+   */
   readonly examination: () => ProbationReviewer | null;
   /** The ids of former members, which must never be admitted again. */
   readonly past: PastMembers;
@@ -101,7 +104,7 @@ export class ViewChange {
   private leavers = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   private suspendedSinceMs: number | null = null;
   private readonly openedFromMs: number;
-  /** When this view could first admit candidates. */
+  /** The time at which this view became ready to admit candidates. */
   private openSinceMs: number | null = null;
 
   constructor(context: ViewChangeContext) {

@@ -24,7 +24,7 @@ import { reconnectMsOf } from './outage-policy.ts';
 /** If two checks are this much further apart than expected, this master itself was stalled. */
 const SELF_STOPPED_MS = 2_000;
 const LISTING_MS = 1_000;
-/** Read options for a name that was just listed. */
+/** Options for reading a file that has just appeared in a directory listing. */
 const LISTED = { absentMs: OWN_NAME_TIMEOUT_MS };
 
 const peerFailure = (view: View, { code, rank, text, failedGeneration }: PeerFailure): Error =>

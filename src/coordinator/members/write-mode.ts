@@ -69,8 +69,8 @@ export class WriteModeControl implements WriteModeMonitor {
   }
 
   /**
-   * The `carrier` field for the next register writes: the write mode in use, and this master's
-   * report as a reader.
+   * The `carrier` field for the next register writes: the write mode that this master uses
+   * (`uses`), and the mode that it prefers as a reader (`sees`).
    */
   next(): Frame['carrier'] {
     const { peers, elsewhere, option } = this;

@@ -63,7 +63,7 @@ export class DelayStore {
   }
 }
 
-/** The readable records among the last `count` of a view, newest first. */
+/** Reads a view's last `count` delay records, newest first. Unreadable records are skipped. */
 export const readRecentDelays = (
   directory: SharedDirectory,
   { epoch, view }: { readonly epoch: string; readonly view: number },

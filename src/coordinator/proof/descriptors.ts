@@ -151,8 +151,9 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens the uncontended lock file of `rank`, creating it if necessary. Another client also opens
-   * this file [P-85].
+   * Opens the lock file that only `rank` will lock, creating it if necessary. Acquiring this free
+   * lock shows that the master is not simply refused every lock. Another client also opens the
+   * file, so that the lock cannot be granted locally [P-85].
    */
   openFreeLock(rank: number): Promise<LockDescriptor> {
     const { epoch, view, locks } = this.#sources;

@@ -75,8 +75,8 @@ export class EvidenceStore {
   }
 
   /**
-   * Stores the record of a generation. Returns 'exists' if another master stored it first, in which
-   * case that record stays. Throws a store error.
+   * Stores the record of one proof. Returns 'exists' if another master stored it first, in which
+   * case that record stays. Throws on an I/O error.
    */
   async store(
     result: ProofResult,

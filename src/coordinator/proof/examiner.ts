@@ -101,8 +101,8 @@ export class ProbationExaminer implements ProbationReviewer {
   }
 
   /**
-   * Counts running probations as remote readers, so that root syncs its files as it would in a view
-   * with several clients.
+   * Reports how many masters are on this client and on others. Candidates on probation count as
+   * being on other clients, so that root syncs its writes for them.
    */
   private announceReach(): void {
     if (this.stop.signal.aborted) return;
@@ -115,8 +115,8 @@ export class ProbationExaminer implements ProbationReviewer {
     const clients = new Set(this.members.map(({ client }) => client)).size;
     const own = this.openRegister(invitation.id);
     try {
-      // Write the state file, which announces its write mode, before the invitation makes the
-      // candidate look for it [P-15].
+      // Write the probation's state file before creating the invitation. The candidate's first read
+      // must already show how later updates will be published (the write mode) [P-15].
       own.beat();
       own.flush();
       const path = invitationPath(view.run, invitation);

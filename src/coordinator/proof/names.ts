@@ -13,7 +13,10 @@ import type { ProofLock } from './rules/phases.ts';
 
 export interface NameSources {
   readonly epoch: string;
-  /** The label in the lock files' names (`layout.clusterLock`). */
+  /**
+   * The view number, or the label of a joiner's trial proof. It is part of the file names (see
+   * `layout.provedName`).
+   */
   readonly view: number | string;
   readonly generation: Generation;
   readonly rank: number;
@@ -57,8 +60,8 @@ export class ProofNames {
   }
 
   /**
-   * The equivalent of acquiring a free lock: creates an unused name. The first holder and its
-   * successor each have their own.
+   * The equivalent of acquiring a free lock: creates an unused name. The lock's first holder and
+   * the master that takes it next (the successor) use different names.
    */
   async take({ file }: ProofLock, turn: 'holder' | 'successor'): Promise<undefined> {
     const name = `${turn}-${file}`;

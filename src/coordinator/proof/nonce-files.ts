@@ -4,9 +4,10 @@
  * work while reads are stale: some clients serve a file's old content for a second, with or without
  * a lock.
  *
- * One master on each client, its representative, has a nonce file that it rewrites in place with a
- * changing length [P-3]. It also writes each nonce under a fresh name. The masters exchange these
- * names before any of them opens the files [P-2].
+ * One master on each client, its representative, has a nonce file with two lines, which it
+ * overwrites alternately. Each write also changes the file's length, so that other clients notice
+ * it [P-3]. The representative also writes each nonce to a new file, under a fresh name. The
+ * masters exchange these names before any of them opens the files [P-2].
  *
  * Guarantee: the directory holds at most two files per representative, even after crashes, because
  * in a view's first proof the lowest rank removes every file that no member announced. Nonces are

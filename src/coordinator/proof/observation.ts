@@ -1,6 +1,8 @@
 /**
- * Collects a master's local input to a lock proof: its client identity, and its capability (the
- * file operations that passed the local probes, and the directories, or roots, that they ran in).
+ * Collects a master's local input to a lock proof: its client identity and its capability. The
+ * capability lists the file operations that passed the local probes, and the directories (roots) in
+ * which they were tested.
+ *
  * Ordinary failures are returned as messages instead of thrown, so that the master still takes part
  * in the proof's first phase and its peers see the real cause [P-33].
  */

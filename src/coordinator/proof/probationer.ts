@@ -1,6 +1,7 @@
 /**
- * A joiner's side of probation, the trial lock proof with root that precedes admission. It responds
- * to root's invitations until a view admits it.
+ * A joiner's side of probation, the trial lock proof with root that precedes admission. Root starts
+ * each probation by creating an invitation file. The joiner responds to these invitations until it
+ * is admitted to a view.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { View } from '../../base/records/record-kinds.ts';

@@ -52,8 +52,8 @@ export interface ProofInput extends ProofSources {
   /** Ranks of the view, ascending. */
   readonly members: readonly number[];
   /**
-   * Exchanges each phase's messages. It is bound to this generation and view, and has one deadline
-   * for all phases.
+   * Exchanges each phase's messages with the other masters. It accepts only messages of this proof
+   * and view, and has one deadline for all phases.
    */
   readonly exchange: Exchange;
   /** The result of `observeHost`. */
@@ -191,8 +191,8 @@ class ProofRun {
   }
 
   /**
-   * Checks that the counts are complete, then agrees with all masters on the transcript, the digest
-   * of the proof [P-43, P-44].
+   * Checks that the expected number of lock checks were made, then agrees with all masters on the
+   * proof's digest (the transcript) [P-43, P-44].
    */
   async #commit(progress: ProofProgress): Promise<ProofResult> {
     const failed = (error: string): ProofResult => this.#failedAt(progress, error);

@@ -111,7 +111,9 @@ export class Prover {
   private nonceFiles: NonceFiles | null = null;
   private readonly proved: ProvedFiles;
   private isReported = false;
-  /** True if the first proof of a later view has failed and ends the job. */
+  /**
+   * True if this view's first proof failed in the middle of a run, with an error that ends the job.
+   */
   private hasLostFirst = false;
   private evidence: EvidenceStore | null = null;
   private readonly delays: DelayStore;
@@ -128,7 +130,8 @@ export class Prover {
   }
 
   /**
-   * Equal on all masters, because it derives from shared options and exchanged round-trip times.
+   * The renewal interval, timeout and jitter. They are the same on all masters, because they derive
+   * from shared options and exchanged round-trip times.
    */
   private get timing(): RenewalTiming {
     const { options, view } = this.context.membership;
@@ -494,7 +497,10 @@ export class Prover {
     return shutdownStep(ports, 'the renewal', settle, this.generationMs);
   }
 
-  /** Removes this master's own nonce files. */
+  /**
+   * Removes the temporary files in which this master writes random test values (nonces) during
+   * renewals.
+   */
   async close(): Promise<void> {
     await this.nonceFiles?.close();
   }

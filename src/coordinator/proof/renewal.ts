@@ -294,8 +294,9 @@ export class Renewal {
   }
 
   /**
-   * Called when `cause` ends the job. Counts as failed a generation that the other masters have
-   * begun or failed, so that all masters end with the same counts [P-99].
+   * Called when `cause` ends the job. If the other masters have started or failed a generation
+   * without this master, counts it as failed here too, so that all masters report the same counts
+   * [P-99].
    */
   concede(cause: FlockstepError): void {
     const { rank, peers } = this.context.membership;
@@ -337,7 +338,10 @@ export class Renewal {
     return this.askedUpTo > newest ? this.askedUpTo : newest;
   }
 
-  /** Root only: begins this generation at the next safe poll, without waiting for the interval. */
+  /**
+   * Root only: requests that this generation start as soon as `poll` allows, without waiting for
+   * the renewal interval.
+   */
   ask(generation: Generation): void {
     if (generation > this.askedUpTo) this.askedUpTo = generation;
     this.context.changed();

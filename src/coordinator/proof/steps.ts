@@ -64,7 +64,10 @@ export interface ProofSources
   readonly deadlineMs: number;
   /** Nonce files that are reused across proofs. By default, this proof creates its own. */
   readonly nonceFiles?: NonceFiles;
-  /** The file identities proved by earlier generations. This proof adds its own. */
+  /**
+   * The identities of the files that earlier proofs tested. This proof adds the files that it
+   * tests.
+   */
   readonly proved?: ProvedFiles;
 }
 

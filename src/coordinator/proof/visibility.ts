@@ -130,7 +130,7 @@ class VisibilityFiles {
     this.#root = layout.litmus(context.epoch);
   }
 
-  /** Creates the files that later steps modify, and returns their name. */
+  /** Creates the files that later steps modify, and returns their common base name. */
   async make(): Promise<string> {
     const { directory, random } = this.#context;
     const name = random.hex(NONCE_BYTES);

@@ -28,11 +28,15 @@ import {
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 /**
- * The register allocates space in descending order of these names. This one comes first, so it is
- * offered half the space for calls.
+ * The name under which bulletins claim part of the register's space for RPC messages. Space is
+ * allocated in reverse alphabetical order of such names. This name comes first, so bulletins are
+ * offered half of the space.
  */
 const ANNOUNCER = 'without-session';
-/** Slightly less than half the space for calls, because the work status may use some of it. */
+/**
+ * The largest bulletin that is stored in the register itself. It is slightly less than half the
+ * space for RPC messages, because the master's work status may use some of that space.
+ */
 const INLINE_BYTES_MAX = CALL_ROOM_BYTES / 2 - 1024;
 
 interface BulletinsContext extends Pick<ControlPorts, 'directory' | 'clock'> {

@@ -15,8 +15,8 @@ import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './ru
 
 const LISTED_MS = 2_000;
 /**
- * The register allocates space in descending order of these names, so this list gets its share
- * before any RPC endpoint.
+ * The name under which this list claims space in the register. Space is allocated in reverse
+ * alphabetical order of such names, so the list gets its share before any calls or replies.
  */
 const ANNOUNCER = 'who-calls';
 

@@ -32,7 +32,7 @@ export interface ControlHooks {
   readonly vote: () => Omit<ControlVote, 'rank' | 'view'>;
   readonly stopping: () => StopKind | null;
   readonly stop: (kind: StopKind) => void;
-  /** The generation of the next renewal, or why there can be none. */
+  /** The number (generation) of the next lock proof renewal, or why none can be started. */
   readonly nextRenewal: () => { readonly generation: bigint } | { readonly refusal: string };
   /** The newest generation that has begun or was requested. */
   readonly renewedUpTo: () => bigint;
@@ -115,8 +115,8 @@ interface Steal {
 }
 
 /**
- * The effect is stored in the ledger. Applying it twice only releases more unstarted leases, which
- * is harmless.
+ * Releases unstarted leases, so that other masters can claim their items. Applying the effect twice
+ * only releases more of them, which is harmless.
  */
 const steal = (hooks: ControlHooks): MarkedProcedure => ({
   name: 'flockstep.steal',

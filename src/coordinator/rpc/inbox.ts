@@ -5,8 +5,8 @@
  *
  * An answered call is not evaluated again while it stays announced, unless its text changes. A
  * refused call therefore cannot be executed later, when the reason for the refusal is gone. Calls
- * that their sender never withdraws are quarantined after LINGER_MS. A sender with many calls
- * cannot delay other senders.
+ * that their sender never withdraws are quarantined (moved aside and ignored) after LINGER_MS. A
+ * sender with many calls cannot delay other senders.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -67,7 +67,10 @@ export interface InboxContext {
   readonly growMs: number;
   /** Called when a call is no longer announced. */
   readonly gone: (from: string, name: string) => void;
-  /** Whether the reply to this call is still the published reply of its slot. */
+  /**
+   * Whether the reply to this call is still published, rather than superseded by a later call in
+   * the same RPC slot.
+   */
   readonly isHeld: (from: string, name: string) => boolean;
   /** Called when an answered call is still announced, because its reply may have been lost. */
   readonly repeat: (from: string, name: string) => void;
@@ -149,7 +152,7 @@ export class CallInbox {
     this.backOff(entry, nowMs, REREAD_MS_MIN, this.context.growMs);
   }
 
-  /** Counts a throw of the call's procedure, and returns the total. */
+  /** Records that the call's procedure threw, and returns how many times it has thrown. */
   threw(from: string, name: string): number {
     const entry = this.entries.get(keyOf(from, name));
     if (entry === undefined) return 1;
@@ -255,7 +258,7 @@ export class CallInbox {
       const { from, name } = entry.call;
       if (!entry.isRunning) this.entries.delete(keyOf(from, name));
       else if (entry.state === 'gone') continue;
-      // Report this even for a running call. It has no reply yet, but a different call with the
+      // Invoke `gone` even for a running call. It has no reply yet, but a different call with the
       // same name may have left a refusal that must be withdrawn.
       entry.state = 'gone';
       entry.seen = null;

@@ -1,9 +1,11 @@
 /**
- * Implements the journal port (base/ports/journal.ts). Each time a process opens the journal, it
- * starts a new journal generation, stored as `life`. The files are:
+ * A durable, append-only log with a single writer, in which the RPC layer stores its state (see
+ * base/ports/journal.ts). Each time a process opens the journal, it starts a new journal
+ * generation, stored as `life`. The files are:
  *
- *   lives/<life>.json        created once, by the generation's writer; acts as the fence
- *   <life>.<k>.ndjson        segments, read in this order; all but a first start with a snapshot
+ *   lives/<life>.json        created once, by the generation's writer; fences off earlier writers
+ *   <life>.<k>.ndjson        segments of the log, read in this order; each starts with a snapshot,
+ *                            except possibly a generation's first
  *   damaged/<life>.ndjson    unreadable lines, saved for inspection
  *
  * Appends that arrive during a sync share the next sync. The fence ensures that a successor sees
@@ -16,8 +18,8 @@
  *
  * Otherwise the stale writer sees generation 4, and fails with E_EVICTED without answering.
  *
- * Where a fresh listing can miss a name (NFSv3, with two changes in one clock tick), view
- * membership is the only fence.
+ * On NFSv3, a fresh listing can miss a name if the directory changes twice in one clock tick. A
+ * stale writer is then stopped only by its removal from the view.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, isFlockstepError, storeError } from '../../base/errors/errors.ts';

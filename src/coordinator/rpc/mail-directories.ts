@@ -36,7 +36,7 @@ const EXTENSION = '.json';
 
 export const endpointOfRank = (rank: number): string => `rank-${rank}`;
 
-/** NaN if the endpoint is not a master's. */
+/** Parses an endpoint name such as `rank-2`. Returns NaN for any other name. */
 export const rankOfEndpoint = (endpoint: string): number =>
   Number(/^rank-([0-9]+)$/.exec(endpoint)?.[1] ?? Number.NaN);
 

@@ -22,7 +22,7 @@ export interface NotifiedRegisters {
   readonly coversAll: () => boolean;
   /** Whether a change notification has arrived for a write that has not been read yet. */
   readonly hasChanges: () => boolean;
-  /** Reads only the registers that have such a notification. */
+  /** Reads only the registers that have a pending change notification. */
   readonly look: () => void;
 }
 
@@ -47,7 +47,10 @@ export interface MailWaitContext {
 export class MailWait {
   private readonly context: MailWaitContext;
   private activeAtMs = Number.NEGATIVE_INFINITY;
-  /** The last poll, or the first write after it. The polling interval is measured from its end. */
+  /**
+   * The timing of the last poll, or of the first write since that poll. The polling interval is
+   * measured from `endedAtMs`.
+   */
   private last: { readonly endedAtMs: number; readonly tookMs: number; readonly isWrite: boolean };
   /** The end of the current sleep. */
   private wakeAtMs = Number.NEGATIVE_INFINITY;
@@ -144,7 +147,8 @@ export class MailWait {
     while (!isClosed() && !isOver() && clock.now() < untilMs) {
       const { activeAtMs } = this;
       this.wakeAtMs = Math.min(untilMs, this.dueMs);
-      // A notification wakes only the loops that sleep at that moment, so each loop checks before it sleeps.
+      // A change notification wakes only loops that are already sleeping, so check for a pending
+      // one before going to sleep.
       if (notified?.hasChanges() !== true) await wakeup.idle(this.wakeAtMs);
       if (isOver()) return;
       const beganMs = clock.now();

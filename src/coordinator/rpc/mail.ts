@@ -108,9 +108,9 @@ export interface RegisterMailContext extends MailDirectoriesContext {
   readonly mayAct: () => boolean;
   /** True if reading a register needs no request to a server. Default: true. */
   readonly readsQuickly?: () => boolean;
-  /** Default: SERVING. */
+  /** Returns the current polling intervals. Default: `SERVING`. */
   readonly pace?: () => MailPolling;
-  /** Chooses the registers to read. Without it, the `callers` list returned by `pace` is used. */
+  /** Chooses the registers to read. Without it, the ranks in `MailPolling.callers` are read. */
   readonly partners?: Partners | null;
   /** Called whenever the newest frames are searched for mail. */
   readonly onCollect?: () => void;
@@ -141,7 +141,10 @@ export class RegisterMail implements ReplierMail {
   private senders: MailSenders;
   private readonly posted = new PostedMail();
   private readonly incoming = new Map<string, PeerAnnouncements>();
-  /** Mail that was quarantined. It is hidden until its sender stops announcing it. */
+  /**
+   * Mail that was quarantined as invalid or obsolete. It is hidden until its sender stops
+   * announcing it.
+   */
   private readonly ignored = new Set<string>();
   /** Answers that are being withheld because they were posted while this member was suspended. */
   private readonly held = new Set<Posted>();
@@ -312,8 +315,8 @@ export class RegisterMail implements ReplierMail {
     // peer's. Otherwise the next heartbeat removes the announcement.
     const isPeerFull = kind === 'call' && isCrowded(this.incoming.get(to)?.frame.calls);
     if (this.isFrameFull || isPeerFull) this.context.own.update({});
-    // Mail that is unknown here may still have a file from a previous process, but only on a rank
-    // endpoint.
+    // Remove the message's file if it has one. On a rank endpoint, even a message that this process
+    // never posted may have a file, left by a previous process.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
     const removed = this.directories.remove(to, kind, name);
     // Do not wait for the removal. That would delay the slot's next reply, which would then need a
@@ -455,8 +458,8 @@ export class RegisterMail implements ReplierMail {
       if (this.posted.to(peer, kind, name) !== mail)
         await this.directories.remove(peer, kind, name);
     };
-    // After a failure the mail stays posted, and is announced once its envelope fits into the
-    // frame.
+    // If the file cannot be written, the message stays posted, and is announced once it fits into
+    // the frame itself.
     const running = write().catch((error: unknown) => {
       ignoreFailure(error);
       mail.staysInline = true;

@@ -38,8 +38,8 @@ export interface OutsideCall {
   readonly procedure: string;
   readonly args: object;
   /**
-   * False if the call must not be executed again after a change of view. The session is then
-   * persistent, so that the next root answers a retry from the journal.
+   * False if the call must not be executed again after a view change. Root then stores its reply
+   * durably, so that the next root can answer a retry without running the call.
    */
   readonly isRepeatable?: boolean;
   readonly signal: AbortSignal;

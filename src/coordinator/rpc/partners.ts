@@ -1,8 +1,8 @@
 /**
  * Chooses which registers (the masters' state files) a master polls for RPC messages, so that its
- * cost does not grow with the size of the view [P-305, P-306]. Root follows, that is, polls, all
- * members. Any other member follows root and its partners: the members that it has recently
- * exchanged messages with, and those that root lists as calling it.
+ * cost does not grow with the size of the view [P-305, P-306]. To follow a register means to poll
+ * it regularly. Root follows all members. Any other member follows root and its partners: the
+ * members that it has recently exchanged messages with, and those that root lists as calling it.
  *
  * Guarantee: a call is found even without root, because each member also slowly scans the registers
  * that it does not follow.
@@ -56,7 +56,10 @@ export class Partners {
   private callers: CallerList | null = null;
   /** When each partner is forgotten. */
   private readonly partners = new Map<PeerRegister, number>();
-  /** The followed registers, each with the count of its notifications at its last poll. */
+  /**
+   * The followed registers, each with the number of change notifications that had arrived for it at
+   * its last poll.
+   */
   private followed = new Map<PeerRegister, number>();
   /**
    * Registers that changed without a notification, and so must be polled. Their earlier
@@ -114,7 +117,10 @@ export class Partners {
     if (!this.followed.has(register)) this.follow(this.wanted);
   }
 
-  /** Whether a followed member on another client keeps sending mail in quick succession [P-341]. */
+  /**
+   * Whether a followed member on another client keeps sending RPC messages in quick succession
+   * [P-341].
+   */
   hasLongBurst(): boolean {
     return this.bursts.hasLongBurst();
   }
@@ -189,8 +195,9 @@ export class Partners {
   }
 
   /**
-   * Returns false if all registers are read by name. In a large view, that bounds the open files of root
-   * and of the server.
+   * Monitors the registers on other clients for bursts of RPC traffic, during which they are kept
+   * open and read with direct I/O. Returns false if direct reads are not in use. They are disabled
+   * in a large view, to limit the number of open files on root and on the server.
    */
   private followBursts(): boolean {
     const open = this.context.directory.directOpener?.() ?? null;
@@ -270,7 +277,8 @@ export class Partners {
 
   /**
    * Whether a register's writes produce change notifications. An earlier notification shows that
-   * the writer uses this host's mount. Writes in `fresh-name` mode produce none.
+   * the writer uses this host's mount. The `fresh-name` write mode, which puts each update in a new
+   * file, produces none.
    */
   private isNotified(register: PeerRegister): boolean {
     const isInPlace = register.frame?.carrier.uses !== 'fresh-name';

@@ -18,8 +18,8 @@ const keyOf = (peer: string, kind: MailKind, name: string): string =>
 
 export class PostedMail {
   /**
-   * Keyed by peer, kind and file name. Refusals for one slot share a file name, so a new one
-   * replaces the old one.
+   * Keyed by peer, kind and file name. All refusals of calls in the same RPC slot share a file
+   * name, so a new refusal replaces the old one.
    */
   private readonly byKey = new Map<string, Posted>();
 

@@ -169,7 +169,10 @@ export class ProcedureState {
     return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;
   }
 
-  /** A reply means that the state is durable, or that the effect is durable and applied. */
+  /**
+   * Commits a new state or an effect. A successful reply means that the state is durable, or that
+   * the effect is durable and has been applied.
+   */
   async commit(kind: 'state' | 'effect', entry: Entry): Promise<CallResult> {
     await this.started;
     const steps = [{ step: kind === 'state' ? STATE : EFFECT, arguments: entry }];

@@ -13,7 +13,7 @@ import type { MailPort } from '../../base/ports/mail.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
-/** Limit on the replies to one sender's openings that are published at once. */
+/** The maximum number of published replies to openings, per sender. */
 export const OPENING_REPLIES_MAX = 8;
 const RETRY_MS_MIN = 100;
 const RETRY_MS_MAX = 5_000;

@@ -1,11 +1,11 @@
 /**
  * The in-memory state of a replier (the callee side of RPC) for one journal generation, stored as
- * `life`. A generation lasts from the recovery of the journal until the journal fails or the
- * replier stops.
+ * `life`. The journal is the replier's durable log of sessions, cached replies and procedure state.
+ * A generation lasts from the recovery of the journal until the journal fails or the replier stops.
  *
  * A generation starts by writing a durable snapshot. That resolves any writes of the previous
  * generation whose durability was uncertain: each is now either durable or gone. Once a generation
- * has ended, nothing that it committed may be published.
+ * has ended, no more of its answers may be published.
  *
  * All changes from one event loop turn go into one journal line, in order. Snapshots keep the
  * journal's size bounded.
@@ -24,7 +24,10 @@ import type { ReplierRules, ReplierState } from './rules/replier/state.ts';
 import { emptyTable, type CallTable, type CallTableChange } from './rules/replier/table.ts';
 import type { ReplierContext } from './replier-options.ts';
 
-/** Called after a journal write fails. It must end the generation, if that is already in use. */
+/**
+ * Called after a journal write fails. If the generation is already serving calls, this callback
+ * must end it.
+ */
 type OnFailure = (error: unknown) => void;
 
 export class ReplierGeneration {
@@ -93,7 +96,7 @@ export class ReplierGeneration {
     }).catch(this.failed);
   }
 
-  /** Replaces the journal's contents by a snapshot of the table. */
+  /** Replaces the journal's contents with a snapshot of the current state. */
   snapshot(): Promise<void> {
     if (this.journal === null) return this.written;
     this.turn?.end();

@@ -54,12 +54,15 @@ export type ReplierPoint =
 
 export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly epoch: string;
-  /** The replier's endpoint, which must equal that of `mail`. */
+  /** The name by which callers address this replier. It must equal `mail.endpoint`. */
   readonly endpoint: string;
   /** The unique id of this master. */
   readonly incarnation: string;
   readonly mail: ReplierMail;
-  /** With null, nothing survives a restart and no session is persistent. */
+  /**
+   * The durable log of the replier's state. If null, nothing survives a restart and no session is
+   * persistent.
+   */
   readonly journal: JournalPort | null;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly key: ClusterKey;

@@ -1,18 +1,20 @@
 /**
  * The replier, the callee side of RPC. It reads incoming calls, runs their procedures, commits
- * their changes, and only then answers. A call stays announced (visible to the replier) until its
- * caller withdraws it. The decision logic is in rules/replier; this file adds the clock, the
- * journal and the message transport.
+ * their changes to its journal (a durable log), and only then answers. A call stays announced
+ * (visible to the replier) until its caller withdraws it. The decision logic is in rules/replier;
+ * this file adds the clock, the journal and the message transport. Each call goes through these
+ * stages:
  *
- *   announced -> admit -> run steps -> finish -> commit ... durable -> apply marked -> publish
+ *   admit -> run -> commit -> wait until durable -> apply `marked` effects -> publish the answer
  *
  * No answer is published before all changes up to it are durable. Requests that finish together
  * share one sync, and later requests run during that sync.
  *
- * If the journal fails, all changes that are not durable are discarded, and the state is recovered
- * in a new journal generation. Non-persistent sessions end, as they would at a restart. If recovery
- * is impossible, because another process has started a later generation or an essential line is
- * damaged, `run` rejects and nothing more is answered.
+ * Each opening of the journal starts a new journal generation. If the journal fails, all changes
+ * that are not durable are discarded, and the state is recovered in a new generation.
+ * Non-persistent sessions end, as they would at a restart. If recovery is impossible, because
+ * another process has started a later generation or an essential line is damaged, `run` rejects and
+ * nothing more is answered.
  */
 import { FlockstepError, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
@@ -282,8 +284,8 @@ export class Replier {
   }
 
   /**
-   * Stops the replier permanently. Also used after a bug here or in a reducer, when the state can
-   * no longer be trusted.
+   * Stops the replier permanently. Also used after a bug here or in a procedure's `reduce`
+   * function, when the state can no longer be trusted.
    */
   private fail(error: unknown): void {
     this.failure ??= error ?? new FlockstepError('E_INVARIANT', 'unknown error');

@@ -76,7 +76,7 @@ export interface RequesterCallOptions {
   readonly cacheThis?: boolean;
 }
 
-/** An upper bound on what an envelope adds to the size of a reply's body. */
+/** An upper bound on the size of a reply's fields other than its body. */
 const ENVELOPE_BYTES = 16 * 1024;
 
 const configOf = (options: RequesterOptions): RequesterConfig => {
@@ -248,8 +248,8 @@ export class Requester {
   // --- Outbox ---
 
   /**
-   * Makes the lines of each batch of effects durable with one sync, then posts and withdraws the
-   * batch's mail.
+   * Processes the pending effects in batches. Each batch's outbox lines are made durable with one
+   * sync before any of its mail is posted or withdrawn.
    */
   private async flush(outbox: RequesterOutbox): Promise<void> {
     // Yield, so that other effects in this event loop turn join the batch.

@@ -1,10 +1,12 @@
 /**
- * Runs the steps of an RPC request: calls each procedure according to its effect class, and handles
- * exceptions (docs/reference/calls.md).
+ * Runs the steps (procedure calls) of an RPC request and handles their exceptions. How a procedure
+ * is called depends on its effect class: `none`, `journal`, `marked` or `outside`
+ * (docs/reference/calls.md).
  *
- * From the first `journal` procedure or session control step on, `runSteps` does not yield to the
- * event loop. It is fully synchronous if no step is asynchronous. If an `outside` step starts but
- * produces no outcome, its request is marked in doubt and never runs again.
+ * Once `runSteps` reaches a `journal` procedure or a step that manages sessions, it no longer
+ * yields to the event loop. It is fully synchronous if no step is asynchronous. If an `outside`
+ * step starts but produces no outcome, its effect may or may not have happened, so the request is
+ * marked "in doubt" and never runs again.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import { assertNever } from '../../base/errors/assert.ts';
@@ -36,7 +38,7 @@ export interface StepContext {
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
   readonly attemptsMax: number;
-  /** Counts a throw for this request, and returns the total. */
+  /** Records that a step of this request threw, and returns how often that has happened. */
   readonly threw: (run: RequestRun) => number;
   readonly reach: (point: ReplierPoint) => void;
 }

@@ -189,8 +189,8 @@ export class CallService implements Calls {
   }
 
   /**
-   * Whether any rank other than root has a mailbox directory, in which case all masters must check
-   * for calls there.
+   * Whether any rank other than root has a mailbox (a directory for incoming call files). If so,
+   * all masters must check their mailboxes for calls.
    */
   get hasMailboxes(): boolean {
     return this.mail.hasNonRootMailboxes;
@@ -201,8 +201,8 @@ export class CallService implements Calls {
     if (this.isClosed) return;
     this.resume();
     this.closeEndedPeers();
-    // As a side effect, `hasIncomingCall` wakes waiters for any messages in the peer states that
-    // the main loop has just read.
+    // Always call `hasIncomingCall`, for its side effect: if the main loop has just read new
+    // messages from the peers, it wakes the code that is waiting for them.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
@@ -229,8 +229,8 @@ export class CallService implements Calls {
       // it reject larger replies.
       return callResultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
-      // `ignoreFailure` treats a TypeError as a bug. Skip it if the cause is arguments that JSON
-      // cannot encode, such as a bigint.
+      // `ignoreFailure` rethrows a TypeError as a bug in flockstep. Skip that check if the caller
+      // passed arguments that JSON cannot encode, such as a bigint.
       if ('value' in callForeign(() => JSON.stringify(args))) ignoreFailure(error);
       return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
     }

@@ -42,7 +42,7 @@ export interface MainProgram {
 
 /**
  * File access by host path. The program's client library uses it to read an item's content, to
- * write into its `out`, and to transfer large values.
+ * write into the item's `out` directory, and to transfer large values.
  */
 export interface ItemFiles {
   read(path: string): Promise<Uint8Array>;

@@ -29,7 +29,10 @@ export const FAIL_FAST = { lost: 'fail-fast-loss', finished: 'fail-fast-finish' 
 /** The kind of notice that reports which stored state `iterate` resumes from. */
 export const ITERATION_NOTICE = 'iterate';
 
-/** The status of a call that was not sent, because its member is gone or its rank has shifted. */
+/**
+ * The status of a call that was not sent because the target member has left the group or now has a
+ * different rank.
+ */
 export const VIEW_STATUS = 'VIEW';
 
 export type ParsedRequest =

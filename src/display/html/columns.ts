@@ -78,7 +78,10 @@ class StringTable {
   }
 }
 
-/** Returns a function like `indexOf`, which stores `otherwise` once the texts exceed LINES_CHARACTERS. */
+/**
+ * Returns a function that interns strings like `StringTable.indexOf`, within a total budget of
+ * LINES_CHARACTERS. A string that no longer fits is replaced by `otherwise`.
+ */
 const budgeted = (otherwise: string): ((words: StringTable, text: string) => number) => {
   let left = LINES_CHARACTERS;
   return (words, text) => {
@@ -119,10 +122,12 @@ const OTHERS = 'other causes';
 
 class Failures {
   private readonly causes = new FailureCauses();
-  /** The first item of each cause, by the number of the cause. */
+  /**
+   * An example for each failure cause (the first item that had it), indexed by the cause's number.
+   */
   private readonly examples: (Omit<ReportCause, 'text'> & { readonly cause: GroupedCause })[] = [];
 
-  /** Returns the number of the cause. */
+  /** Records a failed item, and returns the number that identifies its cause. */
   add(result: ItemResult, item: number): number {
     const { reason, finding, lastLine: message } = result;
     const values = valuesOf(result.parameters).map(({ value }) => value);

@@ -15,7 +15,10 @@ export interface ItemColumns {
   /** Milliseconds since `ReportData.from`. */
   readonly start: readonly number[];
   readonly took: readonly number[];
-  /** Index into `ReportData.hosts`. `outcome`, `cause` and `line` index their lists likewise. */
+  /**
+   * Index into `ReportData.hosts`. Likewise, `outcome`, `cause` and `line` are indexes into
+   * `outcomes`, `causes` and `lines`.
+   */
   readonly host: readonly number[];
   readonly worker: readonly number[];
   readonly attempts: readonly number[];
@@ -62,7 +65,7 @@ export interface Machines {
   readonly mount: string;
 }
 
-/** The coverage of an exploration. Index i of each column belongs to one moment. */
+/** An exploration's coverage over time. Index i of each array belongs to the same point in time. */
 export interface CoverageHistory {
   /** Unix milliseconds, ascending. */
   readonly at: readonly number[];

@@ -55,7 +55,7 @@ const hasPackedList = (value: unknown): value is object =>
   value instanceof PackedList ||
   (typeof value === 'object' && value !== null && Object.values(value).some(hasPackedList));
 
-/** The JSON of a value, with each packed list as an array. */
+/** Serializes a value to JSON in chunks. Each PackedList is written as an ordinary array. */
 export function* jsonParts(value: unknown): Generator<string> {
   if (value instanceof PackedList) return yield* value.json();
   if (!hasPackedList(value)) return yield JSON.stringify(value);

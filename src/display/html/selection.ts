@@ -47,7 +47,10 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
   return ranks;
 };
 
-/** Failures come first, because users look for them. */
+/**
+ * The sort order of the status letters: failed, running, waiting, done, earlier. Failures come
+ * first, because they are of most interest to users.
+ */
 const STATUS_ORDER = 'frwde';
 
 export class Selection {
@@ -124,7 +127,7 @@ export class Selection {
     return order;
   }
 
-  /** Returns item indexes. */
+  /** Returns the indexes of the matching items, in sorted order. */
   rows(filter: Filter, order: SortOrder): Uint32Array {
     const all = this.orderOf(order);
     const { items } = this.data;

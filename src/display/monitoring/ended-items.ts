@@ -92,8 +92,8 @@ export class EndedItems implements AttemptListener {
   }
 
   begin(master: MasterId): Promise<void> {
-    // A master that rejoins calls this again with a new ID (incarnation). A call with the same ID
-    // is only a retry.
+    // A master that rejoins calls `begin` again with a new ID (incarnation), so finish reporting
+    // for its previous ID first. A call with the same ID is only a retry.
     if (master.incarnation !== this.master?.incarnation) this.reportComplete();
     this.ended.clear();
     this.hasSkipped = false;

@@ -62,7 +62,7 @@ export class Joblog {
   /** Set for a pipe or a device, which stays open. A regular file is opened for each append. */
   private readonly descriptor: number | null = null;
   private lock: JoblogLock | null = null;
-  /** Lines that wait for the next append. */
+  /** Lines buffered for the next append. */
   private pending = '';
   private writing: Promise<void> | null = null;
   private isBroken = false;

@@ -18,8 +18,9 @@ const RECENT_MS = 60_000;
 const FINAL_WRITE_MS = 30_000;
 
 /**
- * All masters take part in the same renewals, so their counts are not summed. Each counter is the
- * maximum over all masters, because Prometheus interprets a decrease as a restart.
+ * Merges the masters' lock proof renewal counters. All masters take part in the same renewals, so
+ * the counts are not summed. Each counter is the maximum over all masters, so that it never
+ * decreases, which Prometheus would interpret as a restart.
  */
 const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
   const each = all.flatMap((figures) => figures.renewals ?? []);

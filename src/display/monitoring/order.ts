@@ -7,8 +7,9 @@ export class InOrder<T> {
   private readonly held = new Map<number, T>();
   private next = 1;
   /**
-   * The last two positions that each master reported. The lower of the two is used, because an item
-   * finished by another master may still be in transit.
+   * The last two positions that each master reported. The lower one is used, because the latest
+   * report may already count an item that another master has finished but not yet delivered to this
+   * process.
    */
   private readonly open: { latest: number; before: number }[];
   private readonly emit: (value: T) => void;

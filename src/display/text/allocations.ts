@@ -110,8 +110,8 @@ const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): st
 };
 
 /**
- * Returns the message for a node that was rejected before the job started. Such a node is not
- * listed in `absent`.
+ * Returns the message for a node that was rejected before the job started. Such a node is missing
+ * from `absent`, the status record's list of lost and rejected hosts.
  */
 export const earlyRefusals = ({ absent = [], allocations }: Status): string[] =>
   allocations?.refusal === undefined || absent.some(({ cause }) => cause === 'refused')
@@ -208,8 +208,8 @@ export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
 };
 
 /**
- * The causes reported for the master of a suspended batch job: the first on its own host, and the
- * second on other hosts.
+ * The causes that `why` finds for the master of a suspended batch job: `sleeping-master` if `why`
+ * runs on the same host, and `silent-master` otherwise.
  */
 const SILENT: ReadonlySet<WhyCause['cause']> = new Set(['sleeping-master', 'silent-master']);
 

@@ -76,7 +76,10 @@ const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
   return type === OVERFLOW || lines.length < 2 ? '' : `, also at line ${others.join(', ')}`;
 };
 
-/** The title comes last and is never truncated, because it ends with the line number. */
+/**
+ * Renders the table of bugs. The title is the last column and is never truncated, because it ends
+ * with the source line number.
+ */
 const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] => {
   const head = ['id', 'state', 'count', 'first seen', 'smallest', 'bug'];
   const byTitle = groupBy(bugs, bugTitleOf);
@@ -148,7 +151,10 @@ const frameLine = ({ function: name, file, line }: CrashFrame, at: number): stri
 const reportLines = (text: string | undefined): string[] =>
   text === undefined ? [] : ['', ...text.trim().split(/\r?\n/)];
 
-/** The report comes before the input and the command, so that it does not push them off the screen. */
+/**
+ * Formats one bug in full. The crash report is printed before the input's path and the command that
+ * reproduces it, so that a long report does not push them off the screen.
+ */
 export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => {
   const { id, state, fixedAt, isMinimized, report } = bug;
   const since = fixedAt === null ? '' : ` since ${view.momentText(fixedAt)}`;

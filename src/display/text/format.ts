@@ -6,10 +6,13 @@ const CODES = { red: 31, green: 32, yellow: 33, bold: 1, inverse: 7 } as const;
 export const paint = (text: string, how: keyof typeof CODES, colour: boolean): string =>
   colour ? `\u001b[${CODES[how]}m${text}\u001b[0m` : text;
 
-/** Like `JSON.stringify`, but also escapes the characters that `printable` removes. */
+/**
+ * Like `JSON.stringify`, but also escapes the control and text direction characters that could
+ * corrupt a terminal's display.
+ */
 export const jsonText = (value: unknown): string => escapeJsonForTerminal(JSON.stringify(value));
 
-/** Like `jsonText`, for a value that is JSON already. */
+/** Like `jsonText`, for a string that is already serialized JSON. */
 export const escapeJsonForTerminal = (json: string): string =>
   json.replaceAll(
     /[\u007f-\u009f\u2028-\u202e\u2066-\u2069]/g,

@@ -198,7 +198,7 @@ const describeCycle = (cycle: readonly number[]): string => {
   return `${ranks} wait for each other${cycle.length > 2 ? ' in a cycle' : ''}`;
 };
 
-/** Who waits for whom, in a few sentences. */
+/** Describes in a few sentences which members are waiting for which. */
 export const groupText = (group: GroupStatus): string =>
   [
     ...(group.deadlock === undefined

@@ -1,4 +1,7 @@
-/** Gives each parameter and field a heading that no other column has, in `results` and in the report. */
+/**
+ * Assigns unique column headings, in `results` and in the HTML report, to the items' parameters and
+ * to the JSON fields that their commands print.
+ */
 
 interface Headings {
   /** Maps the name of each parameter or field to its heading. */

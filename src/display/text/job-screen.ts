@@ -84,7 +84,7 @@ const GROUP_SCREEN_LINES = 5;
 const MARK = '> ';
 const INDENT = '  ';
 
-/** The rows around the selected one, if not all fit. */
+/** Returns at most `room` rows, centred on the selected row where possible. */
 const windowOf = <T>(rows: readonly T[], room: number, chosen: number): readonly T[] => {
   const from = Math.max(0, Math.min(chosen - Math.floor(room / 2), rows.length - room));
   return rows.slice(from, from + room);

@@ -18,7 +18,7 @@ export interface HostRow {
   readonly busy: number;
   readonly done: number;
   readonly failed: number;
-  /** The longest time for which one of its masters has been silent. */
+  /** The longest time since the last heartbeat of any master on the host. */
   readonly seenSeconds: number;
   readonly slowest: NonNullable<Master['slowest']> | null;
 }
@@ -91,7 +91,10 @@ const INDENT_COLUMNS = 2;
 const joined = (cells: readonly string[], columns: number): string =>
   fit(cells.join('  '), columns - INDENT_COLUMNS).trimEnd();
 
-/** The table for these hosts on a terminal with `columns` columns. It marks the `sort` column. */
+/**
+ * Creates the formatter for a table of these hosts, on a terminal that is `columns` wide. The
+ * header marks the `sort` column with an asterisk.
+ */
 export const hostTable = (
   rows: readonly HostRow[],
   sort: Sort | null,

@@ -33,8 +33,8 @@ export interface ProgressOptions {
   /** Monotonic milliseconds. */
   readonly now: () => number;
   /**
-   * False if this master cannot become the root master. It then prints no "waiting" messages, which
-   * would be the same on every master.
+   * False if this master was started with a rank other than 0. It then prints no "waiting"
+   * messages, which would be the same on every master.
    */
   readonly mayLead?: boolean;
 }
@@ -280,9 +280,9 @@ export class ProgressPrinter {
   }
 
   /**
-   * Whether this stop is more urgent than any already announced. When all masters leave, the job
-   * also stops, and that second event needs no message because it makes no difference to running
-   * commands.
+   * Whether this stop is more urgent than any already announced. One shutdown can produce several
+   * `draining` events, for example one when the masters leave and another when the job stops as a
+   * result. A later event is printed only if it changes what happens to running commands.
    */
   #isNewStop({ isImmediate }: Extract<MasterEvent, { kind: 'draining' }>): boolean {
     const before = this.#stopShown;

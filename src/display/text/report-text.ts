@@ -59,7 +59,7 @@ const keepEnd = (text: string, columns: number): string =>
 const keepStart = (text: string, columns: number): string =>
   text.length <= columns ? text : `${text.slice(0, columns - 1)}…`;
 
-/** The progress of a job that has not finished. */
+/** Formats the numbers of done, failed and remaining items. */
 const finishedCounts = ({ published, failed }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}`;
 
@@ -116,7 +116,10 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
   return parts.length === 0 ? '' : `, ${parts.join(' and ')}`;
 };
 
-/** Empty unless the run has resumed a job, and every master has reported its counts. */
+/**
+ * Reports how many items ran in this run. Empty unless the run resumed a job and every master has
+ * reported its counts.
+ */
 const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Report): string => {
   if (!resumed || attempts === 0 || error !== null || campaign !== undefined) return '';
   const ran = perMaster.reduce((sum, { published, failed }) => sum + published + failed, 0);
@@ -140,7 +143,7 @@ interface FailureGroup {
   isVaried: boolean;
 }
 
-/** The largest group comes first. */
+/** Groups the failed items by cause, with the largest group first. */
 const failureGroups = ({ failedItems }: Report, { messages }: TextContext): FailureGroup[] => {
   const causes = new FailureCauses();
   const groups: FailureGroup[] = [];
@@ -277,7 +280,10 @@ export const formatReportLine = (report: Report, context: TextContext): string =
   return `${paint('flockstep', 'bold', colour)}: ${printable(error.message)} ${timeOf(report)}\n`;
 };
 
-/** For quiet runs: only why the run failed. Refused inputs have been printed already. */
+/**
+ * The report for quiet runs, which shows only why the run failed. It omits refused inputs, because
+ * they were already printed during the run.
+ */
 export const formatFailureReport = (report: Report, context: TextContext): string =>
   [headline(report, context), ...failedRows(report, context), ''].join('\n');
 

@@ -28,8 +28,8 @@ export interface BuiltInColumn {
   readonly shown?: (row: ItemResult) => string;
   /**
    * Normally, if a parameter or field has the same name as a built-in column, the built-in column
-   * is renamed to `(name)`. The original columns keep their names instead, because existing scripts
-   * depend on them. Do not set this on new columns.
+   * is renamed to `(name)`. A column with this flag keeps its name instead, because existing
+   * scripts depend on it. Do not set this on new columns.
    */
   readonly keepsName?: true;
   /**
@@ -70,13 +70,16 @@ const figure = (key: Figure, text: (figure: number) => string = String, unit = 1
 
 const seconds = (key: Figure): Cells => figure(key, (ms) => duration(ms / 1000), 1000);
 
-/** Below this, the table would show 0.0 s. */
+/** The minimum CPU time worth showing. Anything less would appear as 0.0 s. */
 const CPU_MS_SHOWN_MIN = 50;
 
 const ifBusy: ColumnVisibility = () => (row) => (row.cpuMs ?? 0) >= CPU_MS_SHOWN_MIN;
 const ifNotUpToDate: ColumnVisibility = () => (row) => row.state !== undefined;
 
-/** A limit matters if an item has exceeded it, or if items were retried and had different limits. */
+/**
+ * Shows a limit's column if an item exceeded the limit, or if any item was retried and the limit
+ * differs between items.
+ */
 const ifLimitMatters =
   (key: Figure, cause: string): ColumnVisibility =>
   () => {
@@ -99,8 +102,8 @@ export const LAST_BEFORE_PARAMETERS = 'input';
 export const LAST_BEFORE_FIELDS = 'origin';
 
 /**
- * For a Python call, show only the return value. Its last line also contains its pickle and
- * metadata about the files that it used.
+ * The value of the `last` column. For a Python call, only the return value is shown, because the
+ * full last line also holds the pickled value and metadata about the files that the call used.
  */
 const lastOf = (row: ItemResult): string =>
   row.status === 'done' && pythonCallOf(row) !== null ? valueTextIn(row.lastLine) : row.lastLine;

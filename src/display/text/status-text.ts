@@ -39,7 +39,10 @@ const isStopping = ({ state, masters }: Status): boolean =>
 
 const hasOpenItems = ({ items }: Status): boolean => items.pending + items.leased > 0;
 
-/** Such a group only exchanges messages, so the lines about items and workers are omitted. */
+/**
+ * Whether the job is a parallel program that has no items. If so, the lines about items and workers
+ * are omitted.
+ */
 export const isGroupWithoutItems = ({ group, iteration, items }: Status): boolean =>
   (group ?? iteration) !== undefined && items.items === 0;
 
@@ -187,7 +190,10 @@ const truncateCommandLine = (text: string): string =>
     ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (--json has the rest)`
     : text;
 
-/** These lines are not wrapped, so that they can be copied. */
+/**
+ * Shows the job's command line and working directory. These lines are not wrapped, so that the user
+ * can copy them.
+ */
 const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   if (commandLine === undefined)
     return command === undefined ? [] : [`  runs   ${printable(command)} (shown without quotes)`];
@@ -200,7 +206,7 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   ].map(printable);
 };
 
-/** Ends with a newline. */
+/** Renders the full output of `status`, ending with a newline. */
 export const formatStatus = (status: Status, columns: number): string => {
   const { state, masters, proof, abort, failures } = status;
   const queue =

@@ -39,7 +39,10 @@ export const stepLines = (status: Status): string[] =>
         ...status.from.problems.map(({ text }) => `         ${text}`),
       ];
 
-/** Call this after `statusWithAllocations`. */
+/**
+ * Adds the upstream steps to a status record and adjusts its state. Call this after
+ * `statusWithAllocations`, because it reads the `allocations` field.
+ */
 export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Status => {
   if (from === null) return given;
   const status = { ...given, from };
@@ -50,7 +53,10 @@ export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Sta
   return isOpen ? { ...status, state: 'resumable', exitCode: 1, incomplete: true } : status;
 };
 
-/** These causes are dropped when waiting for an upstream step accounts for them. */
+/**
+ * The causes that `why` omits when the job is waiting for an upstream step, because the wait
+ * already explains them.
+ */
 const EXPLAINED: readonly WhyCause['cause'][] = [
   'waits-for-inputs',
   'nobody-works',

@@ -15,7 +15,7 @@ export const momentText = (milliseconds: number): string => {
   return `${dayText(at)} ${clockText(at)}`;
 };
 
-/** For example "UTC+1". */
+/** Formats the local time zone's offset at the given time, for example "UTC+1". */
 export const zoneText = (milliseconds: number): string => {
   const minutes = -new Date(milliseconds).getTimezoneOffset();
   const sign = minutes < 0 ? '−' : '+';

@@ -79,7 +79,7 @@ const someOf = (names: readonly string[]): string => abridgeList(names, HOSTS_NA
 const hostList = (hosts: readonly AbsentHost[]): string =>
   someOf(hosts.map((it) => `${it.host} (pid ${it.pid}, ${seconds(it.agoMs)} ago)`));
 
-/** How to run the items that a run with this option left unfinished. */
+/** Advice on how to run the items that a `--touch` or `--only` run left unfinished. */
 export const resumeText = (restriction: '--touch' | '--only'): string =>
   `Run the same command without ${restriction === '--only' ? '--only and --rerun' : restriction}.`;
 

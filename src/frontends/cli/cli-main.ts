@@ -1,6 +1,7 @@
 /**
- * The entry point of `flockstep`. It is bundled as CommonJS, so it runs before the thread pool exists,
- * and an agent or a reader can size its own pool, whoever has started it.
+ * The entry point of `flockstep`. It is bundled as CommonJS, so that it runs before Node creates
+ * its thread pool. An agent, or a command that reads a job from a file server, can therefore set
+ * the pool size itself instead of relying on its parent process.
  */
 import './require-node.ts';
 import { join } from 'node:path';

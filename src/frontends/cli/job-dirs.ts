@@ -16,7 +16,7 @@ export const namedDirs = ({ values, given, typed }: Parsed): NamedDirs => ({
   warn: printWarning,
 });
 
-/** For a command whose only operand is the job's directory. */
+/** Locates the job for a command whose only operand is the job's directory. */
 export const jobDirsOf = (parsed: Parsed): JobDirs =>
   locateJob(parsed.operands[0], namedDirs(parsed));
 

@@ -3,10 +3,11 @@
  * its bundle uses only syntax that Node 12 can parse.
  */
 
-/** The exit status of E_PLATFORM. */
+/** The exit status for E_PLATFORM, the error for an unsupported platform. */
 const STATUS = 69;
 
-// `process.getBuiltinModule` was added in Node 20.16 and 22.3.
+// Detect an old Node by the absence of `process.getBuiltinModule`, which was added in Node 20.16
+// and 22.3.
 if (!('getBuiltinModule' in (process as object))) {
   console.error(
     `flockstep: Node 20.19 or a later 20.x, or Node 22.3 or newer, is required, but ${process.execPath} ` +

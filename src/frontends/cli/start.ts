@@ -15,9 +15,9 @@ removePoolVariables();
 if (/^(run|explore|master|agent|qualify)$/.test(process.argv[2] ?? '')) holdStopSignals();
 
 /**
- * Each command is bundled into one file, which is loaded up front, because an upgrade may remove
- * the installed files while the command runs. The most frequently used commands have their own
- * smaller bundles.
+ * Loads the single-file bundle that contains the command. All code is loaded up front, because an
+ * upgrade may remove the installed files while the command runs. The most frequently used commands
+ * have their own smaller bundles.
  */
 const loadBundle = (command = ''): Promise<{ answer: (words: string[]) => Promise<never> }> => {
   if (/^(run|explore|master)$/.test(command)) return import('./bundles/masters.ts');

@@ -12,8 +12,8 @@ import type { ExecutorCall } from './call.ts';
 export type ExecutorRequest =
   | ({ readonly type: 'call' } & ExecutorCall)
   /**
-   * `abandon` cancels the calls unless `leave` follows immediately, as happens after Ctrl-C in a
-   * loop over results.
+   * `cancel` cancels the calls at once. `abandon` cancels them after a short delay, unless `leave`
+   * arrives first, as it does when Ctrl-C interrupts a loop over results.
    */
   | { readonly type: 'cancel' | 'abandon'; readonly ids: readonly number[] }
   /**
@@ -31,8 +31,8 @@ type Message =
 
 const MESSAGES_PER_LINE = 1_000;
 /**
- * The parent is polled because a forked child of the program can keep the socket open after the
- * program dies.
+ * How often to check whether the parent process, the Python program, is still alive. The socket
+ * alone does not show this, because a forked child of the program can keep it open.
  */
 const PARENT_POLL_MS = 500;
 

@@ -60,7 +60,8 @@ export const UNSUPPORTED_FLAGS: readonly FlagName[] = [
   'fail-fast',
 ];
 /**
- * Host-specific flags. They are omitted from join.sh, so that each joining host can choose its own.
+ * Host-specific flags. They are omitted from join.sh, the generated script with which other hosts
+ * join the job, so that each host can choose its own.
  */
 const HOST_FLAGS: readonly FlagName[] = [
   'workers',
@@ -102,7 +103,7 @@ export class ExecutorConfiguration {
     this.commandName = this.hasNodes ? 'submit' : 'master';
     const given = fromArguments(this.commandName, words);
     this.spec = {
-      // The executor decides for each call whether it runs again.
+      // Drop the rerun flags, because the executor itself decides whether each call runs again.
       flags: { ...DEFAULTS, ...given.flags, rerun: undefined, 'retry-failed': undefined },
       operands: [
         ...given.operands,
@@ -116,9 +117,10 @@ export class ExecutorConfiguration {
   }
 
   /**
-   * Builds the command line that starts a run. All items are added through requests, so the
-   * --each-line list is an empty file, and only its name matters. A new name sets aside the calls
-   * of earlier runs. Reusing the name of `continuedList` leaves them selected.
+   * Builds the command line that starts a run. All items are added through requests, so --each-line
+   * gets an empty file whose name only serves to identify the run's selection. By default the name
+   * is new, which sets aside the calls of earlier runs. Pass an earlier run's file as
+   * `continuedList` to keep that run's calls selected.
    */
   async prepareRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);

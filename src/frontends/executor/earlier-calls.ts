@@ -1,6 +1,7 @@
 /**
- * Handles the Python calls that earlier scripts submitted to batch jobs, when a new script opens
- * the same job.
+ * When a Python script opens a job, handles the calls that earlier scripts submitted to run in
+ * batch jobs. A submission is the stored record of such a set of batch jobs. It is active until
+ * they finish or are stopped.
  */
 import { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { openSubmission } from '../../library/api/steering/queued.ts';
@@ -37,12 +38,14 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
 };
 
 /**
- * Call this before a local script starts a new selection while a submission is active.
+ * Keeps an active submission's reused calls selected. Call this before a script that runs locally
+ * starts a new selection.
  *
  * The submitting script may have stored a request of the form "select all done calls of the last
  * selection, except these", which each later batch job reapplies. When the local script repeats one
  * of those calls, the call moves to a newer selection, and the request no longer matches it. To
- * prevent this, store the explicit keys of all calls that such requests currently match.
+ * prevent this, the function stores the explicit keys of all calls that such requests currently
+ * match.
  */
 export const storeReusedCallKeys = async (directory: RealDirectory): Promise<void> => {
   const submission = await openSubmission(directory);

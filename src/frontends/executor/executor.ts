@@ -39,8 +39,8 @@ import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-file
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
 const ABANDON_DELAY_MS = 200;
 /**
- * How long an exiting program waits for its master to add the calls with reused results to the
- * selection.
+ * How long an exiting program waits for its master to mark the calls whose stored results it reused
+ * as current.
  */
 const REUSE_FLUSH_MS_MAX = 5_000;
 
@@ -125,7 +125,10 @@ class Session {
     if (!runner.isDetached || this.isIdle) await this.edited.settle();
   }
 
-  /** Also checks the ledger, because batch jobs may still be running an earlier script's calls. */
+  /**
+   * Whether no call is unfinished. This checks the ledger as well as this script's calls, because
+   * batch jobs may still be running an earlier script's calls.
+   */
   private get isIdle(): boolean {
     if (!this.calls.isEmpty) return false;
     const { pending, leased } = countsOf(this.follower.states());
@@ -147,13 +150,16 @@ class Session {
     const timer = this.calls.isEmpty ? undefined : setTimeout(this.news.resolve, waitMs);
     await this.news.promise;
     clearTimeout(timer);
-    // The results of one transaction are reported individually, so wait briefly to handle them in
-    // one poll.
+    // The master sends a separate notification for each result, even if several were committed
+    // together. Wait briefly, so that one poll handles them all.
     await sleep(1);
     this.news = deferred();
   }
 
-  /** If the runner has failed, delivers the outcomes that preceded the failure before throwing. */
+  /**
+   * Reads the ledger's changes and delivers the outcomes of finished calls. If the master or the
+   * batch jobs have failed, throws only after delivering the outcomes that preceded the failure.
+   */
   private async poll(): Promise<void> {
     const { failure, calls, follower } = this;
     calls.expireFiles();

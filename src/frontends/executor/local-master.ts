@@ -14,12 +14,13 @@ import type { ExecutorConfiguration } from './configuration.ts';
 import type { Runner, RunnerEvents } from './runner.ts';
 
 /**
- * If the job is still running this long after the program's last call, the remaining work belongs
- * to another program, and the master leaves.
+ * After the program's last call, wait this long for the job to finish. If it is still running then,
+ * the remaining work belongs to another program, so the master leaves.
  */
 const END_WAIT_MS = 5_000;
 /**
- * If the master has not started reading the ledger within this time, the executor reads it itself.
+ * The executor normally reuses the master's copy of the ledger. If the master has not started
+ * reading the ledger within this time, the executor reads its own.
  */
 const OPENING_MS_MAX = 10_000;
 

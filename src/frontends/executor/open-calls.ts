@@ -84,9 +84,9 @@ const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => (
 
 /**
  * Yields the items that had already finished at the first poll. They are taken from the shard's
- * state, because their completion records (`ending`) are scattered across all transactions. Only
- * failed items need a completion record. It is loaded lazily, from the item's result record if
- * possible, and otherwise by searching the ledger.
+ * current state, which avoids reading every ledger transaction for their completion records
+ * (`ending`), the details of how each item finished. Only failed items need those details. They are
+ * loaded lazily, from the item's result record if possible, and otherwise by searching the ledger.
  */
 function* finishedItemsIn(
   shard: ShardState,
@@ -236,8 +236,9 @@ export class OpenCalls {
     const open = this.byItem.get(change.item);
     if (open === undefined) return this.history.note(change);
     if (change.kind !== 'ended') return;
-    // Ignore a stale failure or cancellation. The request that adds a call resets it, but the
-    // ledger shows the old outcome until a master has applied that request.
+    // Ignore a failure or cancellation from before this call was submitted. The request that adds
+    // the call resets its item, but the ledger shows the old outcome until a master has applied
+    // that request.
     const { cancelled = false, request = 0 } = change.state;
     if (cancelled ? request < (open.position ?? Infinity) : change.token === open.failedToken)
       return;

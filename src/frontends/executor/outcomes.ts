@@ -112,8 +112,9 @@ const answerIn = (
 };
 
 /**
- * Uses the same checks for lost results and changed files as `results` and `why`. It also compares
- * the call's code and arguments, which only the running script can supply.
+ * Reads and validates outcomes. It uses the same checks for lost results and changed files as
+ * `results` and `why`. It also compares the call's code and arguments, which only the running
+ * script can supply.
  */
 export class Outcomes {
   private readonly output: string;
@@ -176,9 +177,9 @@ export class Outcomes {
   }
 
   /**
-   * Reads the records that are at their expected location; the caller searches for the rest. Small
-   * records are skipped while the ledger holds them inline (`sealed`), which it does until their
-   * item is done.
+   * Reads the result records that are at their expected location; the caller searches for the rest.
+   * Skips cancelled items, and items whose record is available in the ledger: a small record is
+   * held there (`sealed`) until its item is done.
    */
   private async readRecords(
     items: readonly EndedItem[],
@@ -235,8 +236,9 @@ export class Outcomes {
         ? withResultSlot(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
         : null;
     const published = outputLayout.file(sha256);
-    // The file may move from the staging area to its published path between two reads, so try that
-    // path twice. The final lookup also refreshes the NFS client's cache.
+    // Try the published path, then the staging area, then the published path again, because the
+    // file may be published between the first two reads. The final lookup also refreshes the NFS
+    // client's cache.
     const lines =
       (await read(published)) ??
       (await read(stagedFilesOf(record).find((file) => file.sha256 === sha256)?.path)) ??
@@ -259,7 +261,8 @@ export class Outcomes {
     if (fields.edited === true || versionIn(ended.item) !== call.version)
       return { ...answer, doubt: 'code', functions: [stored?.function ?? null, call.function] };
     if ((fields.argv ?? call.argv) !== call.argv) return { ...answer, doubt: 'argv' };
-    // Version 0.1.0 did not always record aliasing among pickled arguments, so assume that it is
+    // `shared` records which parts of the arguments are the same object (aliasing). Version 0.1.0
+    // did not always store it for pickled arguments, so if it is missing, assume that it is
     // unchanged. JSON arguments have no aliasing.
     const shared = fields.shared ?? (stored?.arguments.startsWith('[') === true ? '' : call.shared);
     if (shared !== call.shared) return { ...answer, doubt: 'sharing' };

@@ -35,7 +35,7 @@ export interface RequestEvents extends RunnerEvents {
 type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
 
 export class CallRequests {
-  /** True while requests are being stored or announced. */
+  /** True while requests are being stored, or the masters are being notified of them. */
   isBusy = false;
   /**
    * True from `flushReused` until the masters have been notified of the calls whose results are
@@ -98,8 +98,8 @@ export class CallRequests {
   }
 
   /**
-   * `isInJob` means that an earlier program also added the item, so removing it from the local
-   * queue is not enough.
+   * Cancels a call. If its request has not been stored yet, removing it from the local queue is
+   * enough, unless an earlier program also added the item (`isInJob`).
    */
   cancel(item: string, isInJob: boolean): void {
     if (!this.toRun.delete(item) || isInJob) this.toCancel.push(item);

@@ -5,9 +5,9 @@
  *
  * The request is smallest once the script has submitted all its calls. However, `results` and
  * `status` should show the calls while the script waits for other work, or after it is killed. The
- * request is therefore stored early in two cases: when no call has arrived for two seconds and the
- * request is small, and after a delay (WAIT_MS) that is long compared with the time needed to write
- * it.
+ * request is therefore stored early if either:
+ * - no call has arrived for two seconds, and the request is small; or
+ * - the batch has waited for WAIT_MS, which is much longer than writing the request takes.
  */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../../runner/ledger/selection/selector.ts';
@@ -51,8 +51,9 @@ export class ReusedCalls {
   }
 
   /**
-   * Adds a call to the batch. Returns false for a small job, whose calls must be added
-   * individually. This avoids marking the job as requiring a feature that older releases lack.
+   * Adds a call to the batch. For a small job, returns false instead, and the caller must add the
+   * call individually. This keeps small jobs readable by older releases, which do not support the
+   * compact request.
    */
   keep(item: string): boolean {
     this.named.add(item);

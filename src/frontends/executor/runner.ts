@@ -24,8 +24,8 @@ export interface Runner {
    */
   readLedger?(): Promise<readonly ShardState[]>;
   /**
-   * Resolves once requests can be stored. Resolves to null if nothing has been started yet and
-   * `hasWork` is false.
+   * Resolves once requests can be stored in the job. Resolves to null if that would require
+   * submitting batch jobs, and `hasWork` is false.
    */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
   /** Prompts the masters to apply all requests up to and including this one. */

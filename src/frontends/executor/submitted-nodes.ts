@@ -61,8 +61,9 @@ export class SubmittedNodes implements Runner {
       throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
     const { view, continues } = submission.record;
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
-    // Target the next selection only if no node has started this submission's selection yet. After
-    // that, the next selection may belong to another program.
+    // Choose the selection to which the calls are added. Until the first batch job starts, it is
+    // the next selection, which that batch job will create. Afterwards it is the current one,
+    // because the next may belong to another program.
     const hasStarted =
       continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
     return hasStarted ? { epoch } : { epoch, nextSelection: view + 1 };
@@ -92,8 +93,8 @@ export class SubmittedNodes implements Runner {
       },
     );
     const { isLive } = await confirm(steerable, record);
-    // An active submission already has its nodes, so avoid querying the batch system for every
-    // call.
+    // Request nodes only if there is new work and the submitted batch jobs have ended. This avoids
+    // querying the batch system for every call.
     if (!hasWork || (await openSubmission(directory)) !== null) return;
     const change = await requestNodesForWork(directory, isLive);
     if (change?.isPartial === true) for (const text of change.lines) printWarning(text);

@@ -1,6 +1,7 @@
 /**
- * Writes the failed attempts of an agent's program to its master's log, so that `logs` shows their
- * tracebacks. This is best effort: the record of an item's last failure has the whole text.
+ * Writes the failed attempts of an agent's client program to the master's log, so that `logs` shows
+ * their tracebacks. Write errors are ignored, because the full text of an item's last failure is
+ * also stored in its result record.
  */
 import { hostname } from 'node:os';
 import { join } from 'node:path';

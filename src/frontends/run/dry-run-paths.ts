@@ -31,7 +31,7 @@ const wordsHere = (
   return fileWordsOf(master, place, namesFile, companions);
 };
 
-/** Classifies the paths of only those items that the dry run lists. */
+/** Classifies the paths in the command. Only the items that the dry run lists are examined. */
 export const classifiedPathsIn = async (
   { first, job }: RunPreview,
   { master, step }: Settings,
@@ -40,8 +40,8 @@ export const classifiedPathsIn = async (
   const wordsOf = wordsHere(master, Object.values(shared).flatMap(companionsOf));
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
-  // Existing results count only if they came from the current command, because only then have their
-  // paths been compared.
+  // Whether the run would reuse results of the current command. If so, a path can be compared only
+  // if those results recorded it.
   const keepsResults =
     job !== undefined &&
     job.done.count > 0 &&
@@ -119,8 +119,9 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shown: number)
 };
 
 /**
- * Warns about output not declared with --makes that several items would overwrite, or that was
- * modified and would be overwritten.
+ * Returns warnings about output files that are not declared with --makes, in two cases: several
+ * items would write the same file, or a file that was modified since the last run would be
+ * overwritten.
  */
 export const outputWarnings = async (
   { first, job }: RunPreview,

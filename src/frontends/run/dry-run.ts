@@ -34,7 +34,7 @@ const namesLines = (title: string, { count, first }: Names): string[] => [
   ...(count > first.length ? [`${title}: ${count - first.length} more (--verbose lists all)`] : []),
 ];
 
-/** The results that the run would keep although they are lost or outdated. */
+/** Notices about results that the run would keep even though they are lost or outdated. */
 const noticesOf = ({ job }: RunPreview, { master }: Settings): string[] => {
   const line = {
     isSubmitted: false,
@@ -102,7 +102,10 @@ const recordOf = (
   return record;
 };
 
-/** Returns 1 if inputs or their commands are refused, as the run would. */
+/**
+ * Performs the dry run and resolves to its exit status. As in a real run, that is 1 if any input or
+ * its command is refused.
+ */
 export const dryRun = async (settings: Settings): Promise<number> => {
   const { master, quiet, json } = settings;
   const notify = (text: string): Promise<void> => printNotice(printable(text));

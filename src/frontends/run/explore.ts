@@ -22,7 +22,10 @@ import { localTaskCount } from '../../jobs/site/cpus.ts';
 
 /** The default timeout, the same as in SymCC's own drivers. */
 const TIMEOUT_MS = 90_000;
-/** The default of libFuzzer's -rss_limit_mb. */
+/**
+ * The default memory limit of the coverage build, the same as libFuzzer's default for
+ * -rss_limit_mb.
+ */
 const BUILD_MEMORY_BYTES = 2 ** 31;
 /**
  * The afl-fuzz options that users may not pass. flockstep sets the paths and instance names itself.

@@ -23,7 +23,7 @@ const read = (slot: keyof typeof SLOTS): number => Atomics.load(slots, SLOTS[slo
 let lastProgress = 0;
 /** The time for which the event loop has been blocked. */
 let blockedMs = 0;
-/** The time since the program of this agent exited. */
+/** If this process is an agent, the time since its client program exited. */
 let orphanedMs = 0;
 /** The time since the second stop request. */
 let stoppingMs = 0;
@@ -34,8 +34,9 @@ let signals: SignalCounter | null = null;
 let hasAcknowledgedStop = false;
 
 /**
- * The synchronous file call in progress, if the deadline applies to it. When no master is running,
- * calls outside the job's directories, such as reading input, may block indefinitely.
+ * The synchronous file call in progress, or null if there is none or it is exempt from the
+ * deadline. A call is exempt if no master is running and its path is outside the job's directories,
+ * as when reading input.
  */
 const guardedCall = (): BlockingCall['current'] => {
   const call = blockingCall.current;

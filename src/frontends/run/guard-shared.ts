@@ -58,8 +58,9 @@ const startClosingFiles = (): void => {
 };
 
 /**
- * Prints the text and kills this process. Files are closed first only if the main thread cannot
- * continue (`isHeld`), because it might otherwise write to a descriptor that has been reused.
+ * Prints the text and kills this process. `isHeld` means that the main thread cannot run any other
+ * code. Files are closed first only in that case, because a running main thread might write to a
+ * descriptor that has been closed and reused.
  */
 export const killWith = (text: string, isHeld = isMainThread): void => {
   try {

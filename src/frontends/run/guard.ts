@@ -81,7 +81,7 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
   const worker = startThread({ slots, blockingCall: blockingCall.memory });
   isStarted = true;
   worker.unref();
-  // If the thread cannot start, only the thread pool is watched.
+  // Ignore a failure of the watchdog thread. The event loop still monitors the thread pool.
   worker.on('error', () => undefined);
   setInterval(beat, HANG_TICK_MS).unref();
   watchPool(() => Atomics.load(slots, SLOTS.deadlineMs), {
@@ -103,7 +103,7 @@ const reportOutages = (): void => {
   });
 };
 
-/** Call this before the first access to the job's directories. */
+/** Starts the guard for a job's directories. Call this before the first access to them. */
 export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
   const current = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];
@@ -163,8 +163,9 @@ const hasGuardedCalls = (): boolean =>
   isStarted && [...pooledCallsInProgress].some(({ target }) => target.isWatched);
 
 /**
- * Exits with `code`, or by SIGKILL if file calls are still pending. If the work is complete (status
- * 0 or 1), calls in the job's directories first get their full deadline.
+ * Exits with `code`, or by SIGKILL if file calls are still pending after EXIT_MS. If the work is
+ * complete (status 0 or 1), first waits for calls in the job's directories, up to their normal
+ * deadline.
  */
 export const exitWith = async (code: number): Promise<never> => {
   while (code <= 1 && hasGuardedCalls()) await sleep(EXIT_POLL_MS);

@@ -10,6 +10,9 @@ export interface MasterHooks {
   readonly onOutcome?: (outcome: MasterOutcome) => void;
   /** Decides whether `--notify` should report this master's exit as the end of the job. */
   readonly mayNotify?: MayNotify;
-  /** See `Settings.isEmbedded`. */
+  /**
+   * Set if the calling program reports the outcome itself, so the master prints no final report.
+   * See `Settings.isEmbedded`.
+   */
   readonly isEmbedded?: boolean;
 }

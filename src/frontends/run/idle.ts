@@ -1,11 +1,11 @@
 /**
- * Implements `--leave-idle`: a master leaves after that long with no running commands and no items
- * waiting for a host.
+ * Implements `--leave-idle`: a master leaves once it has had no running commands, and no items have
+ * been waiting for a host, for the given time.
  *
- * At least one master always stays, because the root master leaves only while another master holds
- * an item, and that master is not idle. It is therefore the root master that waits for new files
- * with `--watch`. A master also stays if all the others are leaving, because the job would
- * otherwise stop.
+ * At least one master always stays. The root master leaves only while another master holds an item,
+ * and a master that holds an item is not idle. With `--watch`, the root master is therefore the one
+ * that stays to wait for new files. A master also stays if all the others are leaving, because the
+ * job would otherwise stop.
  */
 import type { runMaster } from '../../runner/master/master.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
@@ -20,8 +20,8 @@ export const eitherSignal = (given: AbortSignal | undefined, own: AbortControlle
   given === undefined ? own.signal : AbortSignal.any([given, own.signal]);
 
 /**
- * Items that are too large for every host do not count. They stay pending until all other items
- * finish, and need no node in the meantime.
+ * Whether items are waiting for a host. Items that are too large for every host do not count: they
+ * stay pending until all other items finish, and need no node in the meantime.
  */
 export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean =>
   pending > 0 && areAllTooLarge?.() !== true;
@@ -34,7 +34,10 @@ const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean):
   return isWatching || !isListing;
 };
 
-/** A master that leaves because it is idle reports E_INTERRUPTED, but exits with status 0. */
+/**
+ * Wraps `run` so that the master leaves when idle. It then reports E_INTERRUPTED, but exits with
+ * status 0.
+ */
 export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRunner => {
   const { 'leave-idle': idleMs = 0, watch = false } = values;
   if (idleMs === 0 || values['fail-fast'] === true || (values.fuzzers ?? 0) > 0) return run;

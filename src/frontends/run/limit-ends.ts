@@ -21,8 +21,8 @@ export const countLimitEnds = async (
   { published, campaign, exitCode, error }: Report,
 ): Promise<Record<LimitName, number> | null> => {
   const isAccepted = LIMITS.some((limit) => accepts(master.acceptExit, limit));
-  // After other errors, the directory may be unreachable, so the run must exit without any more
-  // file calls.
+  // Read the ledger only if the run finished, was interrupted or reached --max-failures. After any
+  // other error, the directory may be unreachable, so the run must exit without further file calls.
   const mayRead = exitCode <= 1 || ['E_INTERRUPTED', 'E_FAILURES'].includes(error?.code ?? '');
   if (!isAccepted || !mayRead || published === 0 || campaign !== undefined) return null;
   try {

@@ -20,7 +20,10 @@ import { STDIN, type Settings } from '../../library/options/settings.ts';
 import { renewName } from '../../host/fs/name-cache.ts';
 
 const STREAM_BYTES_MAX = 256 * 2 ** 20;
-/** The maximum length of `inputs` in a stored submission record. */
+/**
+ * The maximum number of lists, which is the length limit of `inputs` in the record that `submit`
+ * stores.
+ */
 const LISTS_MAX = 1024;
 
 /** Whether the path refers to standard input or a pipe, which a batch job could not read. */
@@ -82,8 +85,8 @@ const listFilesOf = (settings: Settings): string[] => {
 };
 
 /**
- * `typed` holds the values of `--input`. The returned settings use the in-memory copies instead of
- * the original lists.
+ * Reads all input lists and tables, and returns settings that use the in-memory copies instead of
+ * the originals. `typed` holds the values of `--input`.
  */
 export const readLists = async (
   given: Settings,
@@ -118,7 +121,10 @@ export const readLists = async (
   return { settings: { ...settings, copies }, inputs };
 };
 
-/** `--only` lists the inputs before the run does, so a pipe is read into memory first. */
+/**
+ * With `--only`, reads piped lists into memory. The inputs are then listed twice, once to resolve
+ * the names and once for the run, and a pipe can be read only once.
+ */
 export const withRepeatableLists = async (
   settings: Settings,
   typed: readonly string[],

@@ -31,7 +31,7 @@ import { modeOf, type SharedTerminal } from './terminal.ts';
 import { LineSplitter } from '../../base/strings/lines.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
-/** A report is far smaller; a master that prints more is broken. */
+/** The limit on buffered output from one master. A valid report is far smaller. */
 const STDOUT_BYTES_MAX = 16 * 1024 * 1024;
 /**
  * How long to wait for a master's pipes to close after it exits. A process that it started may hold
@@ -48,7 +48,9 @@ const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
 
 export interface MasterEnd {
   readonly rank: number;
-  /** A master that was killed by a signal counts as lost, with status 75. */
+  /**
+   * The master's exit status. A master that was killed by a signal counts as lost, with status 75.
+   */
   readonly exitCode: number;
   /** How the master was lost, or null if it exited normally. */
   readonly lost: string | null;
@@ -66,8 +68,8 @@ export const endOf = (
     readonly status: number | null;
     readonly signal: string | null;
     /**
-     * The stop signal that this process sent, if any. It kills a master that is still loading,
-     * which does not count as a loss.
+     * The stop signal that this process sent, if any. A master that is still loading has no handler
+     * and dies from this signal, but is not reported as lost.
      */
     readonly asked?: string | null;
   },
@@ -159,7 +161,8 @@ class LocalMaster {
   }
 
   /**
-   * No matching SIGCONT is needed, because the master resumes when it sees that this process has.
+   * Suspends the master. No SIGCONT is needed later, because the master polls this process's state
+   * and resumes when this process does.
    */
   suspend(): void {
     this.#child.process.kill('SIGTSTP');
@@ -205,8 +208,9 @@ class LocalMaster {
 
 /**
  * Forwards the first two stop signals, and kills the masters on the third. With --shutdown-grace,
- * CONT is forwarded too. Without it, the masters would mistake Slurm's early warning for an
- * eviction, and terminate their commands.
+ * CONT is forwarded too, because the masters use it to recognize Slurm's early warning of the time
+ * limit. They would otherwise assume that the batch job is about to be killed, and terminate their
+ * commands.
  */
 const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
   let requests = 0;

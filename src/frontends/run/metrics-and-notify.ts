@@ -76,15 +76,18 @@ export class MetricsAndNotify {
   }
 
   /**
-   * Writes the final metrics. Only a failure of this write counts, because each write replaces the
-   * whole file.
+   * Writes the final metrics. A failure here affects the exit status. Earlier write failures do
+   * not, because each write replaces the whole file.
    */
   async endMetrics(exitCode: number, counts: FinalCounts | null): Promise<void> {
     const failure = (await this.metrics?.end(exitCode, counts)) ?? null;
     if (failure !== null) recordWriteFailure(failure);
   }
 
-  /** `message` is the text of the notification, or null if another master sends it. */
+  /**
+   * Sends the notification for the end of the run. `message` is its text, or null if another master
+   * sends it.
+   */
   async end(report: Report, message: string | null): Promise<void> {
     const event = endEvent(report, this.isTimeUp);
     // Send pending bug notifications first, so that a command that retains only the latest message

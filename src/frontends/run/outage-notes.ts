@@ -17,7 +17,10 @@ export class OutageNotes {
   private readonly unwritten: Note[] = [];
   private beganAt = 0;
 
-  /** A master that rejoins keeps its first file, which may hold the start of the outage. */
+  /**
+   * Starts writing to `path`, unless a file is already open. A master that rejoins continues with
+   * its original file, so that the start and end of an outage are recorded together.
+   */
   open(path: string): void {
     this.writer ??= new LogWriter(path, () => undefined);
     for (const note of this.unwritten.splice(0)) this.writer.append(note);

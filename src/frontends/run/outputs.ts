@@ -111,7 +111,7 @@ export class Outputs {
   private printedCount = 0;
   /** The IDs (incarnations) of the masters whose output this process writes. */
   private readonly own = new Set<string>();
-  /** The masters of `own` that have reported all their items. */
+  /** The masters in `own` that have sent the output of all their items. */
   private readonly complete: MasterId[] = [];
   private readonly failed = new Set<OutputFlag>();
   /** The kind of lock that the masters use, which the job log must use too. */

@@ -25,8 +25,8 @@ const refuse = (message: string): never => {
 };
 
 /**
- * The number of workers that fit, and a notice if memory or devices lower it. Throws E_RESOURCES if
- * no command fits.
+ * Returns the number of workers that fit on this host, with a notice if memory or GPUs reduced that
+ * number. Throws E_RESOURCES if not even one command fits.
  */
 export const workersThatFit = (
   values: FlagValues,
@@ -63,7 +63,8 @@ export const workersThatFit = (
       refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
     if (capacity.devices < gpus)
       refuse(`--gpus-per-item ${gpus}: not enough GPUs (${capacity.devices} available here)`);
-    // Rounded up, so that no device stays idle. A worker without a device takes no item.
+    // Round up, so that no device stays idle. A surplus worker is harmless, because a worker
+    // without a device takes no items.
     lower(Math.ceil(commandsOn(capacity.devices, gpus) / deviceMasters), cause);
   }
   const notice =
@@ -108,8 +109,8 @@ const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
 };
 
 /**
- * The number of masters that share the CPUs, computed as in settings.ts. A Slurm task has its own
- * CPUs.
+ * The number of masters that share this process's CPUs, computed as in library/options/settings.ts.
+ * It is 1 for a Slurm task, which has its own CPUs.
  */
 const mastersOf = (localMasters: number, launched: Launched): number => {
   const localSize = launched.kind === 'task' ? launched.placement.localSize : null;

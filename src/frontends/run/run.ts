@@ -133,8 +133,9 @@ const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextConte
 });
 
 /**
- * How much of the report this master prints. The final root master prints all of it, a master
- * started with --join prints one line, and the others print only their own errors.
+ * How much of the report this master prints. The master that is root when the run ends prints all
+ * of it. Any other master prints one line if it was started with --join, and otherwise only its own
+ * errors.
  */
 type Part = 'whole' | 'line' | 'failure';
 
@@ -225,7 +226,10 @@ const createMonitoring = (
 
 const CTRL_C_HINT = 'a second Ctrl-C terminates the running commands immediately';
 
-/** If `run` has started several masters, only the first prints the hint. */
+/**
+ * Whether to print CTRL_C_HINT, after the first Ctrl-C. If `run` has started several masters, only
+ * rank 0 prints it.
+ */
 const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopRequests): boolean =>
   stop.drain.reason === 'SIGINT' &&
   !stop.now.aborted &&
@@ -233,7 +237,8 @@ const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopReques
   (parent === null || master.rank === 0);
 
 const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
-  // A master that never joined a view reports as the root, unless it was given another rank.
+  // If the master never joined a view, use the rank that it was started with. If it has none, treat
+  // it as the root.
   const rank = outcome.rank ?? settings.master.rank ?? 0;
   // A root that left or was dropped does not print the report; the root at the end of the job does.
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;

@@ -22,8 +22,8 @@ interface Internals {
 }
 
 /**
- * Shorter than the time between two key presses, because the kernel merges identical pending
- * signals.
+ * How often to check for pending signals. This must be shorter than the time between two presses of
+ * Ctrl-C, because the kernel merges identical pending signals.
  */
 const POLL_MS = 50;
 
@@ -51,7 +51,8 @@ export class SignalCounter {
   private readonly handles = [
     listen('SIGINT', () => this.count++),
     listen('SIGTERM', () => this.count++),
-    // The kernel discards a CHLD that has no handler.
+    // `deliverPendingSignals` needs this no-op handler, because the kernel discards a SIGCHLD that
+    // has no handler.
     listen('SIGCHLD', () => undefined),
   ];
   private readonly poll = setInterval(deliverPendingSignals, POLL_MS);

@@ -13,8 +13,8 @@ import { upstreamErrorOf, readUpstreamProblems } from '../../jobs/pipelines/prob
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 /**
- * Retries file errors for as long as a master would. This needs a new retry policy, because the
- * master has already stopped.
+ * Calls `use` with the job's coordination directory, retrying file errors for as long as a master
+ * would. It needs its own retry policy, because the master has already stopped.
  */
 const withDirectory = <T>(
   dir: string,
@@ -43,8 +43,8 @@ export const checkUpstreamOutcome = async (
 };
 
 /**
- * Starts the downstream steps, and resolves to messages for the user. Without `memberTtlMs`, which
- * callers omit after a failure, file errors are not retried.
+ * Starts the downstream steps, and resolves to messages for the user. File errors are retried only
+ * if `memberTtlMs` is given.
  */
 export const handOverToDownstreamSteps = async (
   dir: string,

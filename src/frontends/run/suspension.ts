@@ -31,8 +31,9 @@ export const aroundSuspension = (before: () => void, after?: () => void): (() =>
 };
 
 /**
- * A child master of `run` blocks while its parent is stopped, rather than stopping itself. If it
- * stopped and `run` were then killed, nothing would resume it.
+ * Handles Ctrl-Z in a child master of `run`. The master waits in a blocking loop while its parent
+ * is stopped. It does not stop itself with a signal, because nothing would resume it if `run` were
+ * then killed.
  */
 const followParent = (parent: number): (() => void) => {
   const isStopped = (): boolean =>

@@ -46,8 +46,9 @@ const SHOWN = 10;
 const NOT_IN_EXPLORATION = '--touch cannot be used in an exploration';
 
 /**
- * Adapts the command line for `--touch`. The master's values omit the IGNORED flags, and the line
- * stored in the job omits --touch itself.
+ * Adapts the command line for `--touch`. The IGNORED flags are removed from `values`, which
+ * configures the master. --touch itself is removed from `flags`, which is stored as the job's
+ * command line.
  */
 export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
   const { values, flags } = parsed;
@@ -166,7 +167,10 @@ const linesOf = (
   ];
 };
 
-/** `runOne` runs a master that prints only warnings. It is null for a dry run. */
+/**
+ * Performs `--touch`, prints its report, and resolves to the exit status. `runOne` runs the master,
+ * and is null for a dry run.
+ */
 export const touchJob = async (
   settings: Settings,
   runOne: ((settings: Settings, hooks: MasterHooks) => Promise<unknown>) | null,
@@ -184,8 +188,9 @@ export const touchJob = async (
         onOutcome: (each) => (outcome = each),
       },
     );
-  // Two errors are expected once all items are processed: an interruption, because unfinished items
-  // remain, and missing upstream results.
+  // Once all items are processed, two kinds of error are harmless: E_INTERRUPTED, which only means
+  // that some items still have to run, and E_EARLIER_*, which means that upstream results are
+  // missing.
   const { error = null } = outcome ?? {};
   if (error !== null && !(touch.isComplete && /^E_(INTERRUPTED|EARLIER)/.test(error.code)))
     throw new FlockstepError(error.code, error.message);

@@ -24,7 +24,10 @@ import { awaitedJobs } from './step.ts';
 import { notComparedTexts } from '../../runner/changes/rules/path-classes.ts';
 
 const REFUSALS_SHOWN = 10;
-/** The maximum length of `directories` in a stored submission record. */
+/**
+ * The maximum number of input directories that fit in a submission, the record that `submit`
+ * stores.
+ */
 const DIRECTORIES_MAX = 64;
 
 export interface Checked {
@@ -65,8 +68,8 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
 };
 
 /**
- * Throws the same errors that a master would. Rejected inputs and changed files are reported as
- * warnings, and other remarks as notices.
+ * Validates the job by previewing its run, and throws the same errors that a master would. Rejected
+ * inputs and changed files are reported as warnings, and other remarks as notices.
  */
 export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Checked> => {
   const { settings, step, directory, say, warn } = order;
@@ -85,8 +88,8 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
   const facts = factsOf(settings, preview);
   if (workingDirectory() !== directory)
     refuseUsage('the working directory changed during submit: await it before changing directory');
-  // Check that the flock addon loads, except in a program's worker thread, because the addon has
-  // global state.
+  // Check that the native flock addon loads. Skip this in a worker thread, because the addon has
+  // process-wide state.
   if (isMainThread) loadFlock();
   if (settings.clusterKey !== null) readClusterKey(settings.clusterKey);
   for (const values of first) {

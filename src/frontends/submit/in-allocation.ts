@@ -50,8 +50,8 @@ import { openCoordinationForReading } from '../../host/fs/open.ts';
 import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 
 /**
- * How long other masters wait for the root master to record the outcome. It takes priority because
- * it has the job's exit status.
+ * How long other masters wait for the root master to record the submission's outcome before doing
+ * so themselves. The root master goes first because it has the job's exit status.
  */
 const ROOT_WAIT_MS = 3_000;
 const ROOT_POLL_MS = 200;
@@ -112,13 +112,13 @@ class Allocation {
   private readonly start: Start;
   private readonly ticket: OwnTicket;
   /**
-   * Pending writes of the marker files that record this batch job's history. If one fails, a limit
-   * merely takes effect a little early.
+   * Pending writes of the marker files that record this batch job's history. Failures are ignored,
+   * because a missing marker at worst causes a limit to take effect a little early.
    */
   private readonly marking: Promise<void>[] = [];
   /**
-   * Whether the master was asked to leave. Initially true, because only a signal can interrupt it
-   * before it runs.
+   * Whether the master was asked to leave. Initially true, because if the master is interrupted
+   * before it starts running, the cause must be a signal.
    */
   private wasAskedToLeave = true;
   private hasLeftForPause = false;
@@ -135,15 +135,18 @@ class Allocation {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
       this.values;
-    // Disable the limit with fuzzers, which do useful work even in an allocation where no command
-    // finishes.
+    // With fuzzers, disable the limit on allocations that make no progress, because fuzzers do
+    // useful work even if no command finishes.
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
     const why = whyNoStart(history, { replacementsMax, maxInterruptions });
     return why === null ? null : `this node is released because ${why}`;
   }
 
-  /** Resolves to null if the master may run, and otherwise to the exit status. */
+  /**
+   * Checks whether this batch job is still needed. Resolves to null if the master may run, and
+   * otherwise to the status to exit with.
+   */
   async begin(): Promise<number | null> {
     const { submission, start, id, ticket } = this;
     if (!(await ticket.begin(id))) return 0;
@@ -158,8 +161,9 @@ class Allocation {
   }
 
   /**
-   * Releases this node if an upstream step is still running. The upstream batch jobs that this one
-   * waited for may have been replaced, and their replacements may need the node.
+   * Releases this node if an upstream step is still running, and returns whether it did. This batch
+   * job was queued behind the upstream step's batch jobs, but those may have ended and been
+   * replaced, and their replacements may need the node.
    */
   private async yieldToUpstreamStep(): Promise<boolean> {
     const { submission, ticket } = this;
@@ -255,7 +259,10 @@ class Allocation {
       .then((created) => created.outcome === 'created', onFailure(true));
   }
 
-  /** Resolves to the exit status of the batch job, or to null to use the master's. */
+  /**
+   * Records how this allocation ended, and arranges its replacement or ends the submission as
+   * needed. Resolves to the exit status of the batch job, or to null to use the master's.
+   */
   async end(outcome: MasterOutcome): Promise<number | null> {
     const { submission, start } = this;
     const { exitCode, error } = outcome;

@@ -1,7 +1,8 @@
 /**
  * Prevents a node from starting a job if its mount options show that locks are local to the host.
- * On its own, it would pass the lock proof, and then reject every other node. A node that joins a
- * running job needs no such check, because its locks are tested before it is admitted.
+ * As the only member, such a node would pass the lock proof, and the proof would then fail for
+ * every node that tried to join it. A node that joins a running job needs no such check, because
+ * its locks are tested before it is admitted.
  */
 import type { Start } from '../../jobs/batch/rules/replacement.ts';
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';

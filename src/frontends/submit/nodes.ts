@@ -1,6 +1,7 @@
 /**
- * Requests the nodes for `submit`, and adjusts those of a submission that is still in the queue.
- * Each batch job has a ticket, a stored record that authorizes it to run.
+ * Requests the nodes for `submit`, and adjusts them when `submit` is repeated while its batch jobs
+ * are still in the queue. A submission is the stored record of a `submit`. Each batch job has a
+ * ticket, a stored record that authorizes it to run.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BatchJob } from '../../jobs/batch/batch-system.ts';
@@ -57,8 +58,8 @@ export const isOnSameCluster = (
 ): boolean => record.system === system.name && record.cluster === jobs.cluster;
 
 /**
- * Whether this command line continues the last submission, changing at most its nodes. Throws
- * E_IN_USE if that submission is active and has different work or another owner.
+ * Whether this command line repeats the last submission, apart from its node count and batch
+ * options. Throws E_IN_USE if that submission is active and has different work or another owner.
  */
 export const continuesSubmission = async (
   last: StoredSubmission,
@@ -82,7 +83,9 @@ export const continuesSubmission = async (
 };
 
 /**
- * Resolves to the IDs of the new batch jobs. Rejects only if the job is left without any batch job.
+ * Submits or cancels batch jobs to reach the requested number of nodes, and resolves to the IDs of
+ * the new ones. An error from the batch system is only a warning, unless the job is left without
+ * any batch job.
  */
 const requestNodes = async (
   submission: StoredSubmission,

@@ -42,8 +42,8 @@ import {
 import { indexOfSourceMarker } from '../../base/records/items/combinations.ts';
 
 /**
- * An unlimited host. The login node can validate the items' resource columns, but cannot check them
- * against a compute node.
+ * A host with unlimited resources. It stands in for the compute nodes, whose capacity is unknown on
+ * the login node, so that the items' resource columns can still be validated.
  */
 const ANY_HOST = { processors: Infinity, memory: Infinity, devices: Infinity, masters: 1 };
 
@@ -89,8 +89,8 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
    */
   readonly work: string;
   /**
-   * `work` as computed for submissions in format version 1, where standard input is the only list
-   * whose content is included.
+   * The `work` digest as older releases computed it (submission format 1). It covers the content of
+   * standard input, but not that of other input lists.
    */
   readonly workOfVersion1: string;
 }
@@ -113,9 +113,9 @@ const settingsOfNode = (parsed: Parsed, directory: string): Promise<Settings> =>
 const OWN_FLAGS: ReadonlySet<FlagName> = new Set(['dry-run', 'json', 'quiet']);
 
 /**
- * Flags from the environment are passed explicitly too, because a site may not export the
- * environment to batch jobs. Do not reorder the flags: the `work` digest of stored submissions
- * depends on their order.
+ * The flags to pass to each master. Flags that came from environment variables are included,
+ * because a site may not export the environment to batch jobs. Do not reorder the flags: the `work`
+ * digest of stored submissions depends on their order.
  */
 const masterFlagsOf = (given: JobFlags): JobFlags => {
   const listsOf = (name: FlagName): string[] =>

@@ -4,8 +4,9 @@ import type { OwnTicket } from '../../jobs/batch/own-ticket.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
- * Polling is necessary because `stop` notifies only current members of the view, and a `submit`
- * that reduces --nodes notifies no master at all.
+ * How often to check whether this batch job is still wanted. Polling is necessary because `stop`
+ * notifies only current members of the view, and a `submit` that reduces --nodes notifies no master
+ * at all.
  */
 const UNWANTED_POLL_MS = 15_000;
 
@@ -18,7 +19,7 @@ export class Release {
   private idleSinceMs: number | null = null;
 
   /**
-   * A paused job holds on to an idle node for `idleMs`, in case the pause is short. 0 means
+   * `idleMs` is how long a paused job keeps an idle node, in case the pause is short. 0 means
    * indefinitely.
    */
   constructor(ticket: OwnTicket, idleMs: number) {

@@ -14,9 +14,9 @@ import { jobsOf, recordOf, type ResolvedStep } from '../../jobs/pipelines/step.t
 import type { SubmitOrder } from './order.ts';
 
 /**
- * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs. This
- * happens because a `submit` with nothing to run starts no master, so a removed input still counts
- * as current.
+ * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs. A
+ * ledger can be stale because only masters update it, and a `submit` with nothing to run starts
+ * none. An input that was removed would then still count as current.
  */
 export const refreshUpstreamInputs = async (
   step: ResolvedStep,
@@ -42,8 +42,8 @@ export const awaitedJobs = async (step: ResolvedStep): Promise<string[]> => {
 };
 
 /**
- * Stores the step's dependencies. Call this before creating the submission, so that no other
- * process sees the submission without them.
+ * Stores the step's dependencies. Call this before creating the submission (the stored record of
+ * this `submit`), so that no other process sees the submission without them.
  */
 export const storeSubmittedStep = async (
   { step, warn }: SubmitOrder,
@@ -74,7 +74,10 @@ export const registerWithUpstreamJobs = async (
     });
 };
 
-/** Whether the last run read the upstream jobs in their current state, and found them complete. */
+/**
+ * Whether this step's last run already used the current results of its upstream jobs, and those
+ * jobs were complete.
+ */
 export const isUpToDate = async (
   step: ResolvedStep,
   directory: RealDirectory,

@@ -1,7 +1,7 @@
 /**
- * Implements `submit`: queues one batch job per node, and returns. If the previous submission is
- * still in the queue, a command line for the same work adjusts its nodes, and one for different
- * work is rejected.
+ * Implements `submit`: stores a record of the request, called a submission, queues one batch job
+ * per node, and returns. If the previous submission is still in the queue, a command line for the
+ * same work adjusts its nodes, and one for different work is rejected.
  *
  * Both the CLI and the library call `submitOrder`, so nothing here prints or changes process state.
  */
@@ -60,8 +60,8 @@ const concurrentSubmitError = ({ settings }: SubmitOrder): FlockstepError =>
   new FlockstepError('E_IN_USE', `another submit is running in ${settings.outputAsTyped}`);
 
 /**
- * `seen` is the latest submission from before the inputs were checked. It is used to detect a
- * concurrent `submit`.
+ * Ends the previous submission and stores a new one. `seen` is the submission that was the latest
+ * before the inputs were checked, and is used to detect a concurrent `submit`.
  */
 const createSubmission = async (
   order: SubmitOrder,
@@ -237,8 +237,8 @@ export const previewOrder = async (
 };
 
 /**
- * With `expectsItems`, the caller will add items afterwards, so nodes are requested even though
- * there are no items yet.
+ * Submits the job, or adjusts the nodes of its active submission. With `expectsItems`, the caller
+ * will add items afterwards, so nodes are requested even though there are no items yet.
  */
 export const submitOrder = async (
   order: SubmitOrder,

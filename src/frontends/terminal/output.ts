@@ -189,11 +189,17 @@ export const errorText = (
   columns: number | undefined = terminalColumns('stderr'),
 ): string => `${wrap(errorLine(error, command), (columns ?? Infinity) - 1).join('\n')}\n`;
 
-/** Reports a write failure early, because the job may continue for days. */
+/**
+ * Formats an immediate warning about a write failure. The error itself is reported only at exit,
+ * which may be days later.
+ */
 export const failureWarning = ({ message }: FlockstepError): string =>
   `flockstep: warning: ${printable(message)}; the job continues\n`;
 
-/** Prints any failure as one line, unless `finishOutput` will, and returns its exit status. */
+/**
+ * Prints an error and returns its exit status. A recorded write failure is not printed here,
+ * because `finishOutput` prints it.
+ */
 export const reportFailure = async (error: unknown, command?: string): Promise<number> => {
   if (isFlockstepError(error)) {
     if (!writeFailures.has(error)) await printMessage(errorText(error, command));

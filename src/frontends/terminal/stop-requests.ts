@@ -9,12 +9,12 @@
  * the kernel repeats it every second (setrlimit(2)).
  *
  * A batch system terminates a job with TERM, followed shortly by KILL, often without signalling the
- * commands. If a BatchSystem recognizes the first TERM as such a termination (`isEnding`), this
- * module issues the second request itself.
+ * commands. If `EnclosingJob.isEnding` recognizes the first TERM as such a termination, this module
+ * issues the second request itself.
  *
  * If --shutdown-grace is given, a TERM counts as both requests, unless it is an early warning of
- * the time limit. An eviction is soon followed by KILL, and the commands need the time in between
- * to write a checkpoint.
+ * the time limit. Any other TERM may soon be followed by KILL, and the commands need the time in
+ * between to write a checkpoint.
  *
  * ALRM also counts as both requests. Flux sends it at the time limit, and kills the job soon after.
  *
@@ -29,8 +29,8 @@ const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCP
 
 const PARENT_POLL_MS = 1000;
 /**
- * A CONT and a subsequent TERM are treated as one sequence if they arrive within this time of each
- * other.
+ * Slurm sends CONT shortly before TERM. A TERM is considered part of that sequence if it follows a
+ * CONT within this time.
  */
 const CONT_TO_TERM_MS = 5_000;
 

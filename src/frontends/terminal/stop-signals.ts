@@ -16,7 +16,10 @@ const SIGNALS = [
 ] as const;
 export type StopSignal = (typeof SIGNALS)[number];
 
-/** Node opens its debugger from another thread, which may run a little after the signal. */
+/**
+ * The delay before checking a second time for a debugger opened by USR1. Node opens it from another
+ * thread, which may run a little after the signal.
+ */
 const LATE_DEBUGGER_MS = 250;
 
 /**

@@ -219,7 +219,8 @@ const main = async (text: string): Promise<void> => {
   process.stdin.on('end', () => (isStopped = true)).resume();
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGUSR2', 'SIGXCPU', 'SIGALRM'] as const)
     process.on(signal, () => (isStopped = true));
-  // The parent decides whether HUP stops the examination, because it may run under nohup.
+  // Ignore these signals. Whether SIGHUP stops the probes is up to the parent, which may be running
+  // under nohup.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => {});
   try {
     await examine(JSON.parse(text) as DoctorTask);

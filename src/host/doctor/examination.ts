@@ -1,6 +1,6 @@
 /**
- * The types and helpers that the probes share, and the messages from the probing child to its
- * parent.
+ * The types and helpers shared by the probes (file system checks) of `flockstep doctor`, and the
+ * messages sent by the child process that runs them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Diagnosis, DiagnosisCode } from '../../base/mounts/diagnoses.ts';

@@ -117,8 +117,8 @@ const runChild = async (session: Session, options: ExamineOptions): Promise<Chil
 };
 
 /**
- * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems of the directory are diagnoses, not
- * errors.
+ * Throws E_NATIVE, E_INTERRUPTED or E_INVARIANT. Problems with the directory are returned as
+ * diagnoses rather than thrown.
  */
 export const examineDirectory = async (options: ExamineOptions): Promise<DirectoryExamination> => {
   const session = new Session();

@@ -38,7 +38,10 @@ const withoutDiagnosis =
     }
   };
 
-/** Holds an fcntl lock on `held` while another process tries it on `tried`, which is the same file. */
+/**
+ * Holds an fcntl lock while another process tries to take it. `held` and `tried` are paths to the
+ * same file.
+ */
 const checkFcntl = async (
   { held, tried, timeoutMs }: { held: string; tried: string; timeoutMs: number },
   whileHeld: () => void = () => undefined,

@@ -29,7 +29,7 @@ export const closeAfter = async <T>(
   return result;
 };
 
-/** Opens a file for one synchronous use. */
+/** Opens a file, passes its descriptor to `use`, and closes it, all synchronously. */
 export const withFileSync = <T>(
   path: string | Buffer,
   flags: string | number,

@@ -69,8 +69,8 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
 
 export interface RealDirectoryOptions {
   /**
-   * Forces or disables a sync after each register write. By default, `Medium` decides from the
-   * measured read latency.
+   * Forces or disables a sync after each register write. By default, this depends on the measured
+   * read latency (see `Medium`).
    */
   readonly syncRegisters?: boolean;
 }
@@ -104,7 +104,10 @@ export class RealDirectory implements SharedDirectory {
    * register, so that a read-only observer does not keep the mount busy.
    */
   readonly #registers = new HeldDirectory();
-  /** Known once this process has a register. */
+  /**
+   * Whether the mount supports reads that bypass the cache (O_DIRECT). Determined when this process
+   * creates its register.
+   */
   private hasDirectReads = false;
   /** The number of creations and removals in progress. */
   #changes = 0;
@@ -260,9 +263,9 @@ export class RealDirectory implements SharedDirectory {
   }
 
   /**
-   * Runs `change`, and passes it whether other changes are in progress. A lone small change can use
-   * blocking calls. Concurrent changes must not: root makes one per member at the same time, and
-   * together they would stall its heartbeat.
+   * Runs `change`, passing a flag that is true if other changes are in progress. A single small
+   * change can use blocking calls, but concurrent changes must not: the root master makes one per
+   * member at the same time, and together they would stall its heartbeat.
    */
   async #change<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
     this.#changes += 1;
@@ -302,8 +305,8 @@ export class RealDirectory implements SharedDirectory {
     const temporary = `${this.hostPath(layout.temporary)}/${randomBytes(16).toString('hex')}`;
     await writeNewFile(temporary, bytes, { durable: false, isOwn: true });
     await renameOver(temporary, this.hostPath(path)).catch((error: unknown) => {
-      // Retry on ENOENT: `gc` or root may have removed the temporary file, mistaking it for the
-      // leftover of a dead process.
+      // Retry on ENOENT: `gc` or the root master may have removed the temporary file, mistaking it
+      // for the leftover of a dead process.
       if (storeErrnoOf(error) !== 'ENOENT' || triesLeft === 1) throw error;
       return this.replace(path, bytes, triesLeft - 1);
     });

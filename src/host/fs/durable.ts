@@ -195,8 +195,8 @@ export const writeNewFile = async (
   bytes: Uint8Array,
   { durable, isOwn = false, staysIfWhole = false, overlaps = false }: NewFileOptions,
 ): Promise<void> => {
-  // Other masters are waiting for unsynced files, so these use blocking calls, which have the
-  // lowest latency. A synced file needs the thread pool for its sync anyway.
+  // Files that need no sync are typically awaited by other masters, so use blocking calls, which
+  // have the lowest latency. A durable file needs the thread pool for its sync anyway.
   const calls = durable || overlaps ? callsFor(path) : blockingCalls;
   const descriptor = isOwn
     ? await createOwnFileWith(calls, path, WRITE_FLAGS)
@@ -276,7 +276,8 @@ export const makeDirectoryOnce = async (path: string): Promise<void> => {
 };
 
 /**
- * Opens a directory that will not be synced, to detect a mkdir race just as the sync would have.
+ * Checks that a directory can be opened. This detects a mkdir race (see `MKDIR_RACE_MS`) for
+ * directories that are not otherwise opened for a sync.
  */
 const confirmDirectory = async (path: string): Promise<void> => {
   const calls = callsFor(path);
@@ -286,9 +287,9 @@ const confirmDirectory = async (path: string): Promise<void> => {
 /**
  * Creates directories, which must be listed parents first, and syncs each of their parents once.
  *
- * A file system without a journal may still lose a directory that was never synced itself. Durably
- * creating a file in it syncs it, so `keepsEmpty`, which also syncs the new directories, is needed
- * only if they must survive a crash while empty.
+ * A file system without a journal may still lose a new directory unless that directory is synced
+ * too. This normally happens when a file is durably created in it. Pass `keepsEmpty` to sync the
+ * new directories now, if they must survive a crash while still empty.
  */
 export const createDirectoryBatch = async (
   paths: readonly string[],

@@ -20,7 +20,7 @@ type Path = string | Buffer;
 /** Each call rejects with Node's own error. */
 export interface FileCalls {
   /**
-   * True if the calls block, in which case a long series of them must yield to the event loop
+   * True if the calls are synchronous. A long series of them must then yield to the event loop
    * (`yieldIfDue`).
    */
   readonly isQuick: boolean;

@@ -142,8 +142,9 @@ export const isSameFile = (one: BigIntStats | null, other: BigIntStats | null): 
   one !== null && other !== null && identityKey(one) === identityKey(other);
 
 /**
- * The live rule as a string key, for caching data read from a file or directory. A new hard link or
- * a chmod also changes the key, which merely causes an extra read.
+ * A key that changes whenever the live rule would detect a change. Use it to cache data read from a
+ * file or directory. A new hard link or a chmod also changes the key, which merely causes an extra
+ * read.
  */
 export const versionKey = ({ ino, size, mtimeNs, ctimeNs, nlink }: BigIntStats): string =>
   `${ino}:${size}:${mtimeNs}:${ctimeNs}:${nlink}`;
@@ -184,7 +185,10 @@ export const modifiedUsOf = ({ mtimeNs }: BigIntStats): number => {
   return Math.max(-limit, Math.min(Math.round(ms * 1000), limit));
 };
 
-/** The live rule in the form that an item stores, so that a later run need not read its input again. */
+/**
+ * The stat fields that an item stores about its input, so that a later run can detect a change
+ * without reading the file.
+ */
 export interface FileStatus {
   readonly kind: 'status';
   readonly device: bigint;

@@ -1,6 +1,10 @@
 /**
- * Limits the overlapping file operations of all loops in a process. Together they borrow less than half of
- * libuv's pool, which leaves threads for registers, proofs and transactions, and bounds open descriptors.
+ * Limits concurrent file operations across all loops in this process. A lane is the capacity for
+ * one operation in flight. Each loop has one lane of its own, and borrows more from a shared
+ * supply.
+ *
+ * That supply is less than half of libuv's thread pool, which leaves threads for heartbeats, lock
+ * proofs and ledger transactions, and bounds the number of open descriptors.
  */
 import type { Concurrency, SharedLanes } from '../../base/ports/concurrency.ts';
 import { poolThreads } from '../process/thread-pool.ts';
@@ -12,5 +16,8 @@ export const fileLanes: SharedLanes = {
   spare: Math.min(LANES_MAX, Math.ceil(poolThreads / 2)) - 1,
 };
 
-/** Calls on a local disk block, so they cannot overlap. */
+/**
+ * Returns the concurrency to use with these calls. Calls on a local disk are synchronous, so they
+ * run one at a time.
+ */
 export const lanesFor = ({ isQuick }: FileCalls): Concurrency => (isQuick ? 1 : fileLanes);

@@ -43,7 +43,8 @@ export const yieldIfDue = (): Promise<void> | undefined =>
 
 /**
  * Some file systems list names without types, so Node calls lstat on each. If one file has just
- * disappeared, the error loses its whole batch, and the directory must be read name by name.
+ * disappeared, the resulting error discards its whole batch, and the directory must be reread one
+ * name at a time.
  */
 const isVanishedEntry = (error: unknown): boolean =>
   errnoOf(error) === 'ENOENT' && (error as NodeJS.ErrnoException).syscall === 'lstat';
@@ -97,7 +98,7 @@ export const listEntries = (path: string | Buffer): Promise<ListedEntry[]> =>
 export const listEntryNames = async (path: string): Promise<string[]> =>
   (await listEntries(bytesOfText(path))).map(({ bytes }) => textOfBytes(bytes));
 
-/** Examines several entries at a time. The result is in the order of the entries. */
+/** Runs `examine` on several entries concurrently. The results are in the order of the entries. */
 export const examineEach = <Entry, Status>(
   entries: Iterable<Entry>,
   examine: (entry: Entry) => Promise<Status>,

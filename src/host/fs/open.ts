@@ -233,7 +233,7 @@ const markDirectory = async (path: string): Promise<void> => {
   if (outcome.outcome === 'exists') readMarker(marker);
 };
 
-/** Opens a coordination directory, and marks it if it is new. */
+/** Opens a coordination directory, and creates its marker file if it is new. */
 export const openCoordinationDirectory = async (
   path: string,
   options: OpenOptions & RealDirectoryOptions = {},

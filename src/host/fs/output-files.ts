@@ -83,8 +83,9 @@ const withCopySlot = limitTo(16);
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
 
 /**
- * `renewTime` skips a file that was modified this recently. Clusters purge files only after days,
- * and many items in a run may have identical output, each of which would otherwise cost a request.
+ * `renewTime` updates the mtime of a reused file, to protect it from a cluster's purge of old
+ * files. It skips a file that was modified this recently: purges take days, and many items may have
+ * identical output, each of which would otherwise cost a server request.
  */
 const RECENT_US = 3_600_000_000;
 
@@ -118,7 +119,10 @@ const attributesOf = (status: BigIntStats): Attributes => ({
   modifiedUs: modifiedUsOf(status),
 });
 
-/** The names in a directory, in Latin-1 so that every byte is kept, or why it cannot be listed. */
+/**
+ * Lists a directory, decoding the names as Latin-1 so that every byte is preserved. Returns the
+ * errno if the directory cannot be listed.
+ */
 const namesIn = async (path: FilePath): Promise<Set<string> | { readonly errno: string }> => {
   try {
     return new Set(await readdir(path, 'latin1'));

@@ -236,7 +236,8 @@ export const createOnceAt = async (request: CreateOnceRequest): Promise<CreateOn
   try {
     const outcome = await publishByLink(request, temporary);
     removal = discard(request, temporary);
-    // This process has stalled for so long that `gc` or root removed its temporary file as a leftover.
+    // This process stalled for so long that `gc` or the root master removed its temporary file as a
+    // leftover. Start over.
     if (outcome === null) return await createOnceAt(request);
     if (isFaultInjected('no-name-sync')) return outcome;
     // Another writer's record must also be durable before we act on it.

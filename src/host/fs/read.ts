@@ -24,8 +24,8 @@ import { callsFor, type FileCalls } from './file-calls.ts';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 
-// With O_NONBLOCK, a FIFO under the name cannot hang the master. Regular files ignore the flag,
-// except that a delegation held by another client causes EAGAIN, which openForReading handles.
+// With O_NONBLOCK, opening a FIFO cannot hang the master. Regular files ignore the flag, except
+// that an NFS delegation held by another client causes EAGAIN, which openForReading handles.
 export const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
 export const FOLLOWING_FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 const BLOCKING_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;

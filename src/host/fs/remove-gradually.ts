@@ -107,7 +107,8 @@ export class TreeRemoval {
     for (const entry of this.#expected.get(path) ?? [])
       if (this.#expected.has(entry)) directories.push(entry);
       else if (!(await this.#unlinkUnexamined(entry))) await this.#remove(entry);
-    // The kernel makes one change at a time in a directory, so only subdirectories can overlap.
+    // The kernel serializes changes within one directory, so only separate subdirectories are worth
+    // removing concurrently.
     if (directories.length > 0)
       await forEachConcurrently(directories, lanesFor(this.#calls), (entry) => this.#remove(entry));
     return this.#calls.rmdir(path).then(() => true, onFailure(false));
@@ -169,7 +170,7 @@ export class TreeRemoval {
   }
 }
 
-/** Stops at the first failure, and throws it as a store error. */
+/** Removes a tree. Stops at the first failure, and throws it wrapped by `storeError`. */
 export const removeGradually = (root: FilePath, expected?: readonly string[]): Promise<void> =>
   new TreeRemoval(
     root,

@@ -16,7 +16,7 @@ export const syncSlotsFor = (threads: number): number =>
 
 export const withSyncSlot = limitTo(syncSlotsFor(poolThreads));
 
-/** For reading the records and outputs of many items together, in at most half of the pool. */
+/** Limits concurrent reads of items' records and output to half of the thread pool. */
 export const withResultSlot = limitTo(Math.min(READS_MAX, Math.ceil(poolThreads / 2)));
 
 /**

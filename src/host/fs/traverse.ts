@@ -1,12 +1,15 @@
-/** Traverses a directory tree breadth first. Reads overlap, but their timing does not affect the visits. */
+/**
+ * Traverses a directory tree breadth first. Directories are read concurrently, but visited one at a
+ * time in a deterministic order.
+ */
 import { batchesOf } from '../../base/records/collections.ts';
 import { examineEach, yieldIfDue } from './listing.ts';
 
-/** Bounds the listings in memory. */
+/** The number of directories read in advance, which limits how many listings are held in memory. */
 const DIRECTORIES_AHEAD = 32;
 
 interface Traversal<Directory, Listing> {
-  /** Called for several directories at a time, ahead of their visits. */
+  /** Lists a directory. Called for several directories concurrently, before they are visited. */
   readonly read: (directory: Directory) => Promise<Listing>;
   /** Called for one directory at a time. Returns the subdirectories to enter, or null to stop. */
   readonly visit: (
@@ -15,7 +18,7 @@ interface Traversal<Directory, Listing> {
   ) => Promise<Directory[] | null> | Directory[] | null;
 }
 
-/** Resolves to false if a visit has stopped the traversal. */
+/** Resolves to false if `visit` stopped the traversal. */
 export const traverse = async <Directory, Listing>(
   root: Directory,
   { read, visit }: Traversal<Directory, Listing>,

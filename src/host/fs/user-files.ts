@@ -27,7 +27,10 @@ const RETRY_MS = 10;
 export const isClosedPipe = (error: unknown): boolean =>
   ['EPIPE', 'ECONNRESET'].includes(errnoOf(error) ?? '');
 
-/** Continues after a short write, since only the next call reports why it was short. */
+/**
+ * Writes all bytes. After a short write it tries again, because only the next call reports the
+ * underlying error.
+ */
 export const writeAll = async (descriptor: number, bytes: Uint8Array): Promise<void> => {
   for (let start = 0; start < bytes.length;)
     try {
@@ -102,8 +105,9 @@ export const replaceFile = (path: string | Buffer, bytes: Uint8Array): Promise<v
   );
 
 /**
- * Like `replaceFile`, but if a new file would be accessible to more users than the old one, only its owner
- * gets access. The old mode cannot simply be copied, because its group bits may be the mask of an ACL.
+ * Like `replaceFile`, but never widens access. Unless the old file was world-readable or had the
+ * default mode and group, the new one is accessible only to its owner. The old mode cannot simply
+ * be copied, because its group bits may be the mask of an ACL.
  */
 export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void> =>
   replaceBy(path, async (temporary) => {

@@ -90,18 +90,21 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
    * pipes.
    */
   readonly skipsPipes?: boolean;
-  /** Default: no limit for an input that stays in place, and ITEM_BYTES_MAX_DEFAULT for a copy. */
+  /**
+   * The size limit for one input. By default there is none for an input that is used in place, and
+   * it is ITEM_BYTES_MAX_DEFAULT for an input that is copied into the job.
+   */
   readonly itemBytesMax?: number | undefined;
   readonly outputFilesMax?: number | undefined;
   readonly outBytesMax?: number | undefined;
   /** The limit for one output file. By default only the limit for all files applies. */
   readonly outputFileBytesMax?: number;
-  /** One file per result (the default), or a few append-only tables. */
+  /** How results are stored: in one file each (the default), or in a few append-only tables. */
   readonly results?: 'files' | 'table';
   readonly onPublished?: ResultStoreOptions['onPublished'];
   /** Holds the job's copies of inputs. Default: a store in the coordination directory. */
   readonly store?: InputStore;
-  /** See `InputPort.inputOptions`. */
+  /** A digest of the run's input options. See `InputPort.inputOptions`. */
   readonly inputOptions?: string;
   /** The coordination directory, if scans are to store the order of the inputs there. */
   readonly storesOrderIn?: SharedDirectory;
@@ -110,7 +113,7 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
    * set.
    */
   readonly lists?: Lists | undefined;
-  /** See `RootsOptions.isAddition`. */
+  /** True if the inputs are being added by `flockstep add`. See `RootsOptions.isAddition`. */
   readonly isAddition?: boolean;
 }
 
@@ -207,9 +210,10 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     // A filtered scan skips inputs, so it cannot store their order.
     if (directory === undefined || share.only !== undefined) return scan(share);
     const job = { directory, epoch, selection };
-    // `scanList` skips the scan if the list is unchanged, which is valid only for plain values:
-    // files and upstream results can change while the list stays the same. A job with `--name` also
-    // has `step` set, and needs the full scan to detect corrected values.
+    // `scanList` skips the scan if the list of values is unchanged. That is safe only if the items
+    // consist of values alone, because files and upstream results can change while the list stays
+    // the same. `step` is also set in a job with `--name`, which needs the full scan to detect that
+    // a named item's values were edited.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return withStoredOrder(scan(share), share, job);

@@ -33,7 +33,10 @@ export const toUtf8 = (bytes: Buffer, unmarked: Encoding = 'utf-8'): Buffer => {
   return Buffer.from(littleEndian.toString('utf16le'));
 };
 
-/** Never fails: an unassigned byte becomes the control character of the same number. */
+/**
+ * Decodes Windows-1252. It never fails: an unassigned byte becomes the control character of the
+ * same number.
+ */
 export const decodeWindows1252 = (bytes: Buffer): string =>
   bytes
     .toString('latin1')

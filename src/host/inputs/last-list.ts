@@ -43,8 +43,9 @@ export const storeLastList = (
 };
 
 /**
- * Scans a list. If the list is unchanged and `share.reselect` selects all its items at once, only a
- * sample is yielded.
+ * Scans a list of values. If the list is unchanged since the last run, `share.reselect` is asked to
+ * select all its items in the ledger at once. If that succeeds, only a sample of the items is
+ * yielded instead of the whole list.
  */
 export async function* scanList(
   source: List,

@@ -21,9 +21,9 @@ const isOutage = (error: unknown): boolean => {
 };
 
 /**
- * Whether `value` is an existing path, including a directory or a dangling link. Also returns true
- * if the server fails: that is the safe choice, because a shell could split an unquoted path and
- * overwrite another file.
+ * Whether `value` is an existing path, including a directory or a dangling link. If the file server
+ * fails, the answer is true. That is the safe choice: only values that are paths get quoted, and a
+ * shell could split an unquoted path and overwrite another file.
  */
 export const namesFile = (value: string): boolean => {
   try {

@@ -77,14 +77,15 @@ export const commandValuesOf = async (
   output: string,
 ): Promise<CommandValues | null> => {
   // An input that is another item's output (`adopted`) is not opened, because it may not exist yet:
-  // if its master was killed, the next run publishes it.
+  // if the master that produced it was killed before publishing it, it appears only during the next
+  // run.
   const left = input.adopted === true ? `${output}/${outputLayout.file(input.id)}` : null;
   const staged = input.from && `${output}/${new StageLayout('').input(input.id, 1)}`;
   const path = staged ?? textOfValues(input.parameters) ?? left;
   const opened =
     path === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path };
   if (!('path' in opened)) return null;
-  // A new job has no epoch yet.
+  // Use an empty epoch in the staging path, because a new job has none yet.
   const out = new StageLayout('').out(input.id, 1);
   return { ...input, path: opened.path, out: `${output}/${out}` };
 };
@@ -116,7 +117,10 @@ const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundIn
   return opened && 'changed' in opened ? { ...facts, ...opened.changed } : input;
 };
 
-/** `count` is the number of items to describe. `onOpen` is called for every item that would run. */
+/**
+ * Previews the inputs. `count` is the number of items to describe. `onOpen` is called for every
+ * item that would run.
+ */
 export const preview = async (
   options: PreviewOptions,
   count: number,

@@ -18,7 +18,7 @@ export interface ValuesReading {
   readonly placeholders: Placeholders;
 }
 
-/** `directory` is the coordination directory. */
+/** Writes the record for `selection`. `directory` is the coordination directory. */
 export const storeLists = (
   { directory, epoch }: { readonly directory: string; readonly epoch: string },
   selection: number,

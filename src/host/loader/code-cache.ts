@@ -81,7 +81,8 @@ const findEntry = (path: string, source: string): Entry | null => {
 /**
  * Whether this run should update the cache. V8 compiles functions lazily, so the cache from the
  * first run, perhaps a `--help`, lacks functions that other runs need. Finding out whether a run
- * has compiled more requires an expensive serialization, so only runs 4, 9, 16 and so on do it.
+ * has compiled more requires an expensive serialization, so it is done only when the run count is a
+ * perfect square (1, 4, 9, 16, …).
  */
 const addsFunctions = (run: number | null): boolean =>
   run !== null && Number.isInteger(Math.sqrt(run));

@@ -14,13 +14,13 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withoutPreloads } from './preloads.ts';
 
 /**
- * The option that flockstep passes to every Node process that it starts.
+ * An option that disables the debugger in every Node process that flockstep starts.
  *
- * On SIGUSR1 Node opens a debugger on a loopback port, through which every user of the host can run
- * code. A signal listener prevents that only once the program's first line has run, and Node resets
- * an inherited signal mask before it installs its handler. With this option the debugger cannot
- * open at all, because Linux refuses to bind a TCP socket to a multicast address. Unlike
- * `--disable-sigusr1`, the option exists in Node 20 and does not leave the signal blocked.
+ * On SIGUSR1, Node opens a debugger on a loopback port, through which any user of the host can run
+ * code. A signal listener would prevent that, but only once the program has started running.
+ * Blocking the signal does not help either, because Node resets the inherited signal mask. This
+ * option sets the debugger's address to a multicast address, to which Linux refuses to bind a TCP
+ * socket. Unlike `--disable-sigusr1`, it exists in Node 20 and does not leave the signal blocked.
  */
 const NO_DEBUGGER = '--inspect-port=[ff02::1]:0';
 

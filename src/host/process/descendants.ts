@@ -151,7 +151,10 @@ export class Descendants {
       this.nextSearch = setImmediate(() => this.suspend(seen, searches + 1));
   }
 
-  /** Children come first, so that no parent sees a stopped child. */
+  /**
+   * Resumes the processes that `suspend` stopped. Children come first, so that no parent sees a
+   * stopped child.
+   */
   resume(): void {
     clearImmediate(this.nextSearch);
     for (const each of this.suspended.splice(0).toReversed()) send(each, 'SIGCONT');

@@ -26,7 +26,8 @@ export const PACKAGE_FILES = {
 const findRoot = (): string | null => {
   // In a CommonJS bundle of another program, `import.meta` is empty.
   const here = (import.meta as Partial<ImportMeta>).url ?? __filename;
-  // A bundler may also replace these calls by `undefined`, or by the number of a module.
+  // If another program has bundled flockstep, its bundler may have rewritten these calls to return
+  // `undefined` or a numeric module ID.
   const manifest: unknown = unlessFailing(() =>
     (createRequire(here) as NodeJS.Require | undefined)?.resolve('flockstep/package.json'),
   );
@@ -37,8 +38,9 @@ const findRoot = (): string | null => {
 const root = findRoot();
 
 /**
- * Throws E_USAGE in a program that has bundled the library and runs where the package is not
- * installed. Such a program must still load, so no module of the library calls this at import.
+ * Returns the package's directory. Throws E_USAGE if another program has bundled flockstep and runs
+ * where the package is not installed. Such a program must still be able to load, so never call this
+ * at import time.
  */
 export const packageRoot = (): string =>
   root ??

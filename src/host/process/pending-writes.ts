@@ -9,7 +9,10 @@ import { textOrEmpty } from './small-file.ts';
 
 const namesIn = (path: string): string[] => unlessFailing(() => readdirSync(path)) ?? [];
 
-/** A thread stops only after its system call has completed. */
+/**
+ * Whether a thread that was sent SIGSTOP is still blocked in a system call. It stops only once that
+ * call has completed.
+ */
 const isInSystemCall = (thread: string): boolean => {
   const letter = processState(Number(thread))?.letter;
   return letter === 'D' || letter === 'S';

@@ -11,7 +11,10 @@ const ORIGINAL = 'FLOCKSTEP_ORIGINAL_NODE_OPTIONS';
 /** Node splits at spaces outside double quotes. A backslash escapes only inside them. */
 const ARGUMENT = /(?:[^ "]|"(?:\\.|[^"\\])*")+/gs;
 const PRELOAD = /^(?:-r|--require|--import|--(?:experimental[-_])?loader)(?:=|$)/;
-/** In a Yarn Plug'n'Play project, Node cannot find any package without these. */
+/**
+ * Matches the resolver modules of Yarn Plug'n'Play. They stay in NODE_OPTIONS, because Node cannot
+ * find any package in such a project without them.
+ */
 const YARN_RESOLVER = /\.pnp\.(?:c?js|loader\.mjs)"?$/;
 
 export const withoutPreloads = (environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {

@@ -107,9 +107,10 @@ const marksIn = (variables: readonly string[]): string[] =>
 export const marksOf = (pid: number): string[] => marksIn(readProcessEnvironment(pid));
 
 /**
- * Closes all inherited descriptors except the first `kept`. Node sets close-on-exec on its own
- * descriptors, but on inherited ones only up to the first gap. A launcher's descriptor with a high
- * number (a shell's `exec {lock}>file`) would therefore reach every command.
+ * Closes all inherited descriptors numbered `firstToClose` or higher. Node sets close-on-exec on
+ * its own descriptors, but on inherited ones only up to the first gap in their numbers. A
+ * launcher's descriptor with a high number (a shell's `exec {lock}>file`) would therefore leak into
+ * every command.
  */
 export const closeInherited = (kept: number): void => {
   const closeOnExec = 0o2000000;

@@ -30,7 +30,10 @@ export const childrenOf = (pid: number): number[] => {
     .map(Number);
 };
 
-/** The roots come first, and each parent before its children. */
+/**
+ * Returns the given processes and all their descendants. The given ones come first, and each
+ * descendant follows its parent.
+ */
 export const treeOf = (...roots: readonly number[]): number[] => {
   const tree = new Set(roots);
   for (const pid of tree) for (const child of childrenOf(pid)) tree.add(child);

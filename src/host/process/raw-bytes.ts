@@ -101,7 +101,8 @@ export const spawnable = (invocation: Invocation): Invocation => {
   }));
   if (!argv.some(hasRawBytes) && !variables.some(({ text }) => hasRawBytes(text)))
     return invocation;
-  // A shell drops the variables whose names it cannot use, so env sets those too.
+  // A shell drops variables whose names are not valid shell identifiers, so pass those as arguments
+  // to `env`, along with the variables that have raw bytes.
   const restored = variables.filter(
     ({ name, value }) => !SHELL_NAME.test(name) || hasRawBytes(value),
   );

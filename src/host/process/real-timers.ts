@@ -1,6 +1,6 @@
 /**
- * The build substitutes these for the globals of the same names throughout the library, so that a test's
- * fake timers affect only the code under test.
+ * The real timer functions. The build substitutes these for the globals of the same names
+ * throughout the library, so that flockstep keeps working when a user's test installs fake timers.
  *
  * node:test also patches `node:timers`, so this module must load before its mocks are enabled.
  */

@@ -1,4 +1,7 @@
-/** The local directory in which the processes of one user on one host find each other. */
+/**
+ * Opens the registry: a local directory in which one user's flockstep processes on this host find
+ * each other and record the resources that they hold.
+ */
 import { accessSync, constants, lstatSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
@@ -12,8 +15,8 @@ const parentsHere = ({ TMPDIR = '' } = process.env): string[] =>
   ['/tmp', '/var/tmp', '/dev/shm', TMPDIR].filter((path) => path.startsWith('/'));
 
 /**
- * The directory must be private, because another user who could write to it could list paths for
- * removal.
+ * The registry must be private. Masters delete the scratch directories that dead masters have
+ * recorded in it, so another user with write access could make them delete arbitrary paths.
  */
 const isPrivate = (path: string): boolean => {
   const { uid, mode } = lstatSync(path);

@@ -72,7 +72,8 @@ const addMark = (dir: string, tag: string): void =>
   });
 
 export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Promise<T> => {
-  // Remove stale marks, which would otherwise accumulate on a host where no step lists them.
+  // Called for its side effect of removing stale marks, which would otherwise accumulate on a host
+  // that never runs a pipeline.
   markedRuns();
   const marks: string[] = [];
   ownMarks.set(dir, marks);
@@ -132,8 +133,8 @@ export const startedTogether = (): ProcessState[] => {
 };
 
 /**
- * Checks every thread, because Node reads its modules in other threads while the main thread
- * sleeps.
+ * Whether any thread of the process is doing something other than sleeping idly. The main thread
+ * alone is not enough, because it sleeps while other threads read Node's modules.
  */
 const isAwake = (pid: number): boolean =>
   threadsOf(pid).some((thread) => /[RDTt]/.test(processState(Number(thread))?.letter ?? ''));

@@ -1,10 +1,14 @@
 /**
- * The size of libuv's thread pool, in which a master waits for a file server.
+ * Sets the size of libuv's thread pool. Each asynchronous file operation occupies one of its
+ * threads while waiting for the file server.
  *
- * libuv reads UV_THREADPOOL_SIZE once, at the first use of the pool, and Node may use it to load the
- * entry point. So whoever starts a master sets the variable, and the master removes it for its
- * commands. A user's own setting counts and stays. A program that uses the library keeps its own pool.
- * Agents and readers set the variable themselves (frontends/cli/cli-main.ts).
+ * libuv reads UV_THREADPOOL_SIZE only once, at the first use of the pool, which may be when Node
+ * loads the entry point. The variable is therefore set by the master's parent process, and the
+ * master unsets it so that commands do not inherit it. Agents and read-only commands set it
+ * themselves (frontends/cli/cli-main.ts).
+ *
+ * A value set by the user is neither overridden nor unset. The pool of a program that imports
+ * flockstep as a library is not changed.
  */
 import { access, readdirSync } from 'node:fs';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
@@ -68,7 +72,8 @@ export const startPool = (variables: Readonly<Record<string, string>>): void => 
   const before = ownThreads();
   Object.assign(process.env, variables);
   access('/', () => {});
-  // The pool exists already if Node has loaded a module for NODE_OPTIONS=--import.
+  // If no threads were added, the pool already existed, as it does with NODE_OPTIONS=--import. The
+  // variables then had no effect, so remove them.
   if (ownThreads() === before) for (const name of Object.keys(variables)) delete process.env[name];
 };
 

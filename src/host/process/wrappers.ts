@@ -5,7 +5,8 @@ import { locateHere } from './locate-program.ts';
 /** Programs that take options of their own, and then a program with its arguments. */
 const WRAPPERS = [
   'timeout|env|nice|nohup|setsid|stdbuf|time|ionice|chrt|taskset|numactl|prlimit|symqemu-.+',
-  // The architecture in `setarch x86_64 -R ./app` is a program too: a link to setarch.
+  // In `setarch x86_64 -R ./app`, `x86_64` would be mistaken for the target, because it exists in
+  // PATH as a link to setarch. Architecture names therefore count as wrappers too.
   'setarch|x86_64|i386|linux32|linux64',
 ];
 const WRAPPER = new RegExp(`^(?:${WRAPPERS.join('|')})$`);

@@ -102,8 +102,9 @@ const identifiersOf = (names: readonly string[], environment: Environment): stri
 };
 
 /**
- * Prefers the driver's list if it is no longer than the allocation, which means that unallocated
- * devices are already hidden.
+ * Returns the device names when none of VARIABLES is set. If the driver lists more devices than
+ * Slurm allocated, or none, the allocation is used. Otherwise any unallocated devices are already
+ * hidden, so the driver's list is used.
  */
 const namesFromDriver = (environment: Environment, listing: string): string[] => {
   const allocated = allocatedIn(environment);

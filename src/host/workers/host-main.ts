@@ -98,11 +98,15 @@ const DESCRIPTOR = 3;
  */
 const QUEUE_WAIT_MS_MAX = 50;
 /**
- * A worker with this many queued assignments delays its messages, because it needs no reply soon.
+ * If a worker has at least this many queued assignments, its messages to the master are batched,
+ * because it will not need new work soon.
  */
 const DELAY_FROM_QUEUED = 3;
 const MESSAGE_DELAY_MS = 50;
-/** An interpreter on a slow file system delays the first command by at most this time. */
+/**
+ * How long to wait for the Python helper that starts commands (python-starter.ts), which may be
+ * loading from a slow file system.
+ */
 const STARTER_WAIT_MS_MAX = 1_000;
 /** How long the host waits for its commands to end after the final KILL. */
 const ENDED_MS_MAX = 2_000;
@@ -168,15 +172,15 @@ class Host {
     this.log = new LogWriter(configuration.logPath, (text) => this.notice('log-failed', text));
     if (configuration.guard !== undefined) this.watchCalls(configuration.guard);
     const pipes = createCapturePipes(2 * configuration.workers);
-    // Opens both ends of all pipes once, so that a lack of descriptors shows before any work is
-    // taken.
+    // Open both ends of all pipes once, so that a shortage of file descriptors is detected before
+    // any work is accepted.
     for (const pipe of pipes) pipe.hold();
     for (const pipe of pipes) pipe.finish();
     for (let index = 0; index < configuration.workers; index++) {
       const [stdout, stderr] = pipes.slice(2 * index) as [CapturePipe, CapturePipe];
       this.workers.push(new Worker(index + 1, stdout, stderr));
     }
-    // If the launch fails or is slow, the fallback starts the commands.
+    // If the Python helper fails or is slow to launch, commands are spawned directly from Node.
     const launched = this.starter.launch(pipes[0] as CapturePipe).catch(ignoreFailure);
     void withinRealTime(STARTER_WAIT_MS_MAX, launched).then(() => {
       for (const worker of this.workers) this.ready(worker);
@@ -202,10 +206,10 @@ class Host {
   }
 
   /**
-   * Handles a signal sent to the host. If a launcher signalled the commands' parent, it probably
-   * signalled the commands too. A signal received by the Python starter is stronger evidence of
-   * that, because killing all `node` or `flockstep` processes by name does not reach it. The host's
-   * own signals are therefore used only when there is no Python starter.
+   * Handles a signal sent to the host. A launcher that signals the host has probably signalled the
+   * commands too. However, the host is also signalled when a user kills all `node` or `flockstep`
+   * processes by name, which does not reach the commands. The Python helper (python-starter.ts)
+   * does not match those names, so while it is running, only the signals that it receives are used.
    */
   receiveSignal(signal: string): void {
     if (!this.starter.isReady) this.noteSignal(signal);
@@ -304,7 +308,8 @@ class Host {
     }
     if (worker === undefined || worker.phase !== 'idle' || this.isMasterGone) {
       const reason = `ASSIGN for worker ${message.worker}, which is not idle`;
-      // A duplicate of the running assignment is answered by that assignment's result.
+      // Do not reject a duplicate of the running assignment: the master will get its result when
+      // the command finishes.
       if (worker?.lease !== lease)
         this.outbox.send(refusedResult({ worker: message.worker, item, token }, reason));
       return this.notice('quarantined', reason);
@@ -515,7 +520,8 @@ class Host {
     if (this.isMasterGone) return;
     this.isMasterGone = true;
     this.setSuspended(false);
-    // The master waits only briefly for this exit, and then shows what the host has printed.
+    // Report hung file operations on stderr. The master waits only briefly for the host to exit,
+    // and then shows the user what the host has printed.
     void this.hung.promise.then(console.error);
     setTimeout(() => {
       const [call] = pooledCallsInProgress;

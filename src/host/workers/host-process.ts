@@ -25,7 +25,7 @@ export const startHostProcess = (program = packageFile('workerHost')): Child => 
   return host;
 };
 
-/** What Node prints for an uncaught error or for a lack of memory. */
+/** Matches the line that Node prints for an uncaught error, or when it runs out of memory. */
 const CAUSE_LINE = /^(<ref \*\d+> )?(\w*Error\b|FATAL ERROR)/;
 
 /**
@@ -46,7 +46,10 @@ export const signalHosts = (signal: 'SIGTSTP' | 'SIGCONT'): void => {
   for (const host of hosts) host.process.kill(signal);
 };
 
-/** Holds a host that was started early, until a pool takes it. */
+/**
+ * Holds a worker host that was started early, until the master's worker pool (pool.ts) takes it
+ * over.
+ */
 export class SpareHost {
   private child: Child | null = null;
 

@@ -127,7 +127,7 @@ interface ResourceUser {
   readonly onNotice: (kind: string, text: string) => void;
   /** Runs the `--setup` command on a worker that is not yet admitted. */
   readonly runSetup: (assignment: Assignment) => Promise<CommandResult>;
-  /** Applies what `--setup` has changed to all later commands. */
+  /** Applies the environment changes made by `--setup` to all later commands. */
   readonly changeEnvironment: (changes: EnvironmentChanges) => void;
   readonly isIdle: (worker: number) => boolean;
   /**
@@ -344,7 +344,8 @@ export class HostResources {
     const neighbours = this.neighbours as Neighbours;
     if (/FLOCKSTEP_(HOST_)?SCRATCH/.test(command))
       this.warnOfUnusedTmpdir('the scratch directory of --setup');
-    // Not in TMPDIR, which may be on a shared file system.
+    // These files capture the environment that `--setup` leaves. They go in the local registry
+    // rather than in TMPDIR, which may be on a shared file system.
     const files = newScratch(neighbours.directory);
     neighbours.addDirectory(files);
     for (const directory of [setup.directory, files]) createPrivateDirectory(directory);
@@ -408,7 +409,10 @@ export class HostResources {
     return devices.all.environment(this.pooled.filter((_, at) => positions.includes(at)));
   }
 
-  /** Swaps the worker's share for that of an idle worker whose device runs fewer commands. */
+  /**
+   * Balances the load when commands use a fraction of a device: if an idle worker's device is
+   * running fewer commands than this worker's, the two workers swap devices.
+   */
   private spreadOverDevices(worker: number, lease: string): void {
     const busy = new Set(this.sharers.values());
     this.sharers.set(lease, worker);

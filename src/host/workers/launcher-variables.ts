@@ -11,21 +11,23 @@ import { outsideRank } from '../process/rank-variables.ts';
 const anyOf = (...patterns: readonly string[]): RegExp => new RegExp(`^(${patterns.join('|')})$`);
 
 const OF_MPI = anyOf(
-  // Open MPI 4: schizo_ompi.c and odls_base_default_fns.c. Open MPI 5: pmdl_ompi.c of PMIx.
+  // Set by Open MPI 4 (see schizo_ompi.c and odls_base_default_fns.c in its source) and Open MPI 5
+  // (see pmdl_ompi.c in PMIx).
   'OMPI_(COMM_WORLD_.*|WORLD_(LOCAL_)?SIZE|UNIVERSE_SIZE|APP_CTX_NUM_PROCS|NUM_APP_CTX|FIRST_RANKS)',
   'OMPI_(ARGV|COMMAND|FILE_LOCATION)',
   'OMPI_MCA_(ess|pmix|ess_base_.*|initial_wdir|num_procs|num_restarts|mpi_oversubscribe)',
   'OMPI_MCA_orte_(ess_.*|.*_uri|.*_session_dir|app_num|num_nodes|num_restarts|launch)',
   'OMPI_MCA_orte_(bound_at_launch|do_not_barrier|precondition_transports)',
-  // Options of Open MPI 4's mpirun that place the masters or format their output. A command's own
-  // mpirun would apply them to its ranks, and to its result.
+  // Options of Open MPI 4's mpirun that place the masters or format their output. If a command ran
+  // mpirun itself, it would inherit them, which would change the placement of its ranks and its
+  // stored output.
   'OMPI_MCA_rmaps_(ppr_.*|base_((mapping|ranking)_policy|by.*|cpus_per_.*|display_.*))',
   'OMPI_MCA_orte_(rankfile|(tag|timestamp|xml)_output|xml_file|output_filename|display_.*)',
   'PRTE_(LAUNCHED|COMM_WORLD_SIZE)',
-  // PMIx_server_setup_fork, under Open MPI, jsrun and `srun --mpi=pmix`.
+  // Set by PMIx (PMIx_server_setup_fork), under Open MPI, jsrun and `srun --mpi=pmix`.
   'PMIX_(ID|RANK|NAMESPACE|HOSTNAME|VERSION|SERVER_.*|DSTORE_.*_BASE_PATH)',
   'PMIX_(GDS_MODULE|SECURITY_MODE|BFROP_BUFFER_TYPE)',
-  // Hydra's pmip_cb.c, and Slurm's plugins pmi2 and cray_shasta.
+  // Set by MPICH's Hydra launcher (pmip_cb.c), and by Slurm's pmi2 and cray_shasta plugins.
   'PMI_(FD|PORT|ID|RANK|SIZE|JOBID|HOSTNAME|SPAWNED|LOCAL_(RANK|SIZE)|UNIVERSE_SIZE)',
   'PMI_(CONTROL_PORT|SHARED_SECRET)|MPI_LOCAL(NRANKS|RANKID)|HYDI_CONTROL_FD',
   'PALS_(APID|APINFO|RANKID|LOCAL_RANKID|NODEID|SPOOL_DIR)',
@@ -62,7 +64,8 @@ const outsideStep = (environment: Environment): Environment => {
   // to a new step.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
   const kept = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
-  // In a shell of `srun --pty`, SLURM_NTASKS is the user's request and not a count of masters.
+  // In an interactive shell started by `srun --pty`, leave SLURM_NTASKS alone: it is the number of
+  // tasks that the user requested, not the number of masters.
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
   return {
     ...kept,

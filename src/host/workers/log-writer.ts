@@ -66,7 +66,10 @@ export class LogWriter {
     this.onFailure = onFailure;
   }
 
-  /** `leftoversKilled` goes to the index, because the log's format has no key for it. */
+  /**
+   * Queues a record for writing. `leftoversKilled` means that the command left processes running,
+   * which were killed. It is stored in the log's index, because the log format has no field for it.
+   */
   append(record: LogRecord | Note | LogIndex, leftoversKilled = false): void {
     const line = JSON.stringify(record);
     this.lines.push(line);
@@ -138,7 +141,8 @@ export class LogWriter {
   }
 
   private async writeBatch(text: string): Promise<void> {
-    // A write is not retried, because a failed append may have written part of its bytes.
+    // Only the open is retried. A failed write may have appended some of its bytes, so repeating it
+    // could duplicate them.
     const descriptor = await retryBriefly(
       () => this.open(),
       sleep,

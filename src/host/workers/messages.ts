@@ -73,7 +73,10 @@ export const parseToHost = (line: string): ParsedWorkerMessage<ToHost> =>
 export const parseFromHost = (line: string): ParsedWorkerMessage<FromHost> =>
   parse<FromHost>(line, FROM_HOST);
 
-/** The clock of `expiresAtMs`. On Linux this is CLOCK_MONOTONIC, which a master and its host share. */
+/**
+ * The clock for the deadlines in messages, such as `expiresAtMs`. On Linux this is CLOCK_MONOTONIC,
+ * so a master and its worker host see the same time.
+ */
 export const monotonicMs = (): number => Number(process.hrtime.bigint() / 1_000_000n);
 
 /** The result of an assignment whose command was never attempted. */

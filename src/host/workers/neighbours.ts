@@ -43,7 +43,10 @@ export interface Setup {
 
 export interface HeldResources {
   readonly numbers: readonly number[];
-  /** With `deviceFraction`, a device is listed once for each worker that holds that part of it. */
+  /**
+   * The IDs of the devices held. If `deviceFraction` is set, each entry stands for that fraction of
+   * a device, so an ID is repeated for each worker that shares it.
+   */
   readonly devices: readonly string[];
   readonly deviceFraction?: number;
   readonly processors: readonly number[];
@@ -149,7 +152,10 @@ export class Neighbours {
     return this.own;
   }
 
-  /** Atomically updates this master's holding, given the holdings of the other live masters. */
+  /**
+   * Atomically updates the resources that this master holds. `decide` computes them from those of
+   * the other live masters. Also starts cleaning up after any dead masters.
+   */
   change(
     decide: (others: readonly HeldResources[], own: HeldResources) => HeldResources,
   ): HeldResources {
@@ -161,7 +167,8 @@ export class Neighbours {
       const named = new Set([...others, this.own].flatMap(({ directories }) => directories));
       for (const one of dead) {
         const left = one.directories.filter((directory) => !named.has(directory));
-        // Frees the dead master's resources, but lists its directories until they are removed.
+        // Free the dead master's other resources now, but keep its directories in its file until
+        // they have been removed.
         write(one.descriptor, { ...NOTHING, directories: left });
         this.removal = this.removal.then(() => removeDead({ ...one, directories: left }));
       }
@@ -169,7 +176,7 @@ export class Neighbours {
     return this.own;
   }
 
-  /** Lists a scratch directory, so that the next master removes it after a crash. */
+  /** Registers a scratch directory, so that the next master removes it if this one crashes. */
   addDirectory(path: string): void {
     this.change((_, own) => ({ ...own, directories: [...own.directories, path] }));
   }
@@ -219,7 +226,8 @@ const openIfExists = (path: string): number | null => {
 };
 
 /**
- * Removes the file last, so that after a crash the next master still finds the list of directories.
+ * Removes an exited master's directories, and then its registry file. The file goes last, so that
+ * if this is interrupted, the next master still finds the list of directories.
  */
 const removeDead = async ({ path, descriptor, directories }: Dead): Promise<void> => {
   try {
@@ -229,7 +237,8 @@ const removeDead = async ({ path, descriptor, directories }: Dead): Promise<void
     }
     unlinkSync(path);
   } catch (error) {
-    // A process still writes there, or the file is gone. The next master retries.
+    // A process may still be writing to a directory, in which case the next master retries. Or the
+    // registry file may already be gone.
     ignoreFailure(error);
   } finally {
     closeSync(descriptor);

@@ -76,8 +76,9 @@ const POLL_MS_MAX = 50;
  */
 const ASSIGNMENT_TTL_MS = 250;
 /**
- * A run permit (run-permit.ts) is sent only if it extends the previous one by this fraction of its
- * duration, because heartbeats can be very frequent.
+ * The host runs commands only until its run permit expires (run-permit.ts), and each heartbeat
+ * renews the permit. Heartbeats can be very frequent, so a renewal is sent only if it extends the
+ * permit by this fraction of its duration, or by PERMIT_STEP_MS_MAX if that is less.
  */
 const PERMIT_STEP_SHARE = 1 / 20;
 const PERMIT_STEP_MS_MAX = 1_000;
@@ -108,8 +109,10 @@ export interface PoolOptions {
 type MasterFields = 'cpus' | 'gpus' | 'devices';
 
 /**
- * This compiles only if each field of `Assignment` is either copied here and listed in
- * schemas/worker-assign.json, or is one of `MasterFields`. JSON leaves out an undefined field.
+ * Converts an assignment to a message for the host. The `satisfies` clause ensures that no field is
+ * forgotten: each field of `Assignment` must either be copied here and listed in
+ * schemas/worker-assign.json, or be one of `MasterFields`. Undefined fields are dropped when the
+ * message is serialized.
  */
 const assignMessage = (worker: number, assignment: Assignment): WorkerAssign =>
   ({
@@ -260,7 +263,10 @@ export class HostedWorkerPool implements WorkerPool {
     if (!isBatched) this.outbox?.flush();
   }
 
-  /** Fails an assignment that the host never sees, so the worker's state does not change. */
+  /**
+   * Reports a failure for an assignment that cannot be started. It was never sent to the host, so
+   * the worker's state does not change.
+   */
   private refuse(worker: number, { item, token }: Assignment, reason: string): void {
     if (this.dead) return;
     this.deliver(refusedResult({ worker, item, token }, reason));
@@ -308,7 +314,7 @@ export class HostedWorkerPool implements WorkerPool {
     if (untilMs === null || this.dead) return;
     const isOutage = outages.sinceLastMs === 0;
     this.outbox?.send({ schema: 'flockstep-worker-permit-v1', untilMs, isOutage });
-    // The master's next file call may block the event loop.
+    // Send it now, because the master's next file operation may block the event loop.
     this.outbox?.flush();
   }
 
@@ -329,7 +335,10 @@ export class HostedWorkerPool implements WorkerPool {
     this.hostTimers.push(timer.unref());
   }
 
-  /** Afterwards the host and all process groups of this pool are gone, whatever the outcome. */
+  /**
+   * Stops the workers. Whatever the outcome, the host and all process groups of this pool are gone
+   * afterwards.
+   */
   shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome> {
     this.shutdownResult ??= this.runShutdown(options);
     return this.shutdownResult;
@@ -339,12 +348,14 @@ export class HostedWorkerPool implements WorkerPool {
     this.resources?.cancel();
     if (this.onSetupResult !== null) this.killAll();
     const startedAt = this.now();
-    // Until a worker has been ready, none has a command, and none needs to be stopped.
+    // If no worker has become ready yet, no command can be running, so there are no workers to
+    // stop.
     const workers = this.startsOnDemand && this.unstarted.size === this.size ? 0 : this.size;
     this.perform(startShutdown({ ...options, workers, ready: new Set(this.idle) }, startedAt));
     if (this.dead || this.host === null) this.feed({ kind: 'gone' });
     this.outbox?.flush();
-    // Reads the messages that have already arrived. With a grace of 0 this is the only poll.
+    // Let the event loop deliver messages that have already arrived. With a grace period of 0, this
+    // is their only chance.
     await new Promise((resolve) => setImmediate(resolve));
     const timer = this.pollFrom(startedAt + options.graceMs);
     await this.shutdownEnded.promise;
@@ -529,7 +540,8 @@ export class HostedWorkerPool implements WorkerPool {
     for (const timer of this.hostTimers) clearTimeout(timer);
     this.host?.signal('SIGKILL');
     for (const group of this.groups.values()) signalGroup(group, 'SIGKILL');
-    // Finds commands whose start was never reported. None exists once every worker has acknowledged.
+    // Also kill any commands whose start was never reported. There can be none if every worker has
+    // acknowledged the stop.
     if (this.hostPid !== null && !this.isStopped()) this.sweep();
     this.groups.clear();
     this.idle.clear();
@@ -544,7 +556,8 @@ export class HostedWorkerPool implements WorkerPool {
 
   private sweep(): void {
     killMarked(this.mark);
-    // A child caught between fork and exec carries the mark only a moment later.
+    // Search again shortly, because a child that is between fork and exec does not have the mark in
+    // its environment yet.
     setTimeout(() => killMarked(this.mark), 100);
   }
 }

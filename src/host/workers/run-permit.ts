@@ -34,8 +34,8 @@ export class RunPermit {
   }
 
   /**
-   * Like `isOutage`, but first waits for an answer from the server, because an outage may only just have
-   * begun. Opening a directory makes a client revalidate it.
+   * Like `isOutage`, but first waits for a response from the file server, because an outage may
+   * only just have started. Opening the directory forces a request to the server.
    */
   async checkForOutage(): Promise<boolean> {
     if (this.latest === null || this.directory === undefined) return false;

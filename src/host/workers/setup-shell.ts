@@ -29,7 +29,10 @@ const NOT_PASSED: ReadonlySet<string> = new Set([
   'FLOCKSTEP_HOST',
 ]);
 
-/** The redirection of standard error keeps these commands out of the trace of `set -x`. */
+/**
+ * Shell code that saves the environment on exit. Standard error is redirected so that these
+ * commands do not appear in a `set -x` trace.
+ */
 const SAVING = `__flockstep_files=$2
 __flockstep_save() { /usr/bin/env -0 ${END} >|"$__flockstep_files/$1" || :; }
 trap '{ __flockstep_save after; } 2>/dev/null' EXIT`;
@@ -83,12 +86,18 @@ for __flockstep_name in micromamba mamba; do
     eval "$__flockstep_name() { __flockstep_mamba $__flockstep_name \"\$@\"; }"
 done >/dev/null 2>&1`;
 
-/** One line, so that the shell's messages count the lines of the setup from 1. */
+/**
+ * The script that runs the setup. It is a single line, so that line numbers in the shell's error
+ * messages match those of the user's setup.
+ */
 const RUNNING =
   'eval "$3"; __flockstep_save before; eval "set --; $1"; ' +
   '{ set -- "$?"; __flockstep_save after; exit "$1"; } 2>/dev/null';
 
-/** `directory` must be private, because the variables may hold secrets. */
+/**
+ * Returns the argv that runs `command` and saves its environment in `directory`. The directory must
+ * be private, because the variables may hold secrets.
+ */
 export const setupArguments = (command: string, directory: string, path?: string): string[] => {
   const bash = locateProgram('bash', path).file ?? locateProgram('bash').file;
   return bash === null
@@ -119,7 +128,10 @@ const readVariables = (file: string): Map<string, string> | null => {
   return new Map(pairs.filter(([name]) => !NOT_PASSED.has(name)));
 };
 
-/** Null if the shell has not saved its environment completely. */
+/**
+ * Returns the changes that the setup made to its environment, or null if the shell did not save the
+ * environment completely.
+ */
 export const readChanges = (directory: string): EnvironmentChanges | null => {
   const before = readVariables(join(directory, 'before'));
   const after = readVariables(join(directory, 'after'));

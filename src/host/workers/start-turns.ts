@@ -50,7 +50,7 @@ export class HostTurns implements StartTurns {
   private readonly job: string;
   private readonly delayMs: number;
   private readonly parents: readonly string[] | undefined;
-  /** The lease that has the turn. */
+  /** The lease (item and token) of the command that this master is currently starting, or null. */
   private starting: string | null = null;
 
   constructor(job: string, delayMs: number, parents?: readonly string[]) {

@@ -130,7 +130,10 @@ const containsOlderFile = (top: Buffer, thanMs: number): boolean => {
   return false;
 };
 
-/** Returns the new path. */
+/**
+ * Moves a file or directory to `wanted`, adding a random suffix if that name is taken. Returns the
+ * new path.
+ */
 const moveWithoutReplacing = (from: Buffer, wanted: Buffer): Buffer => {
   const isFree = lstatSync(wanted, { throwIfNoEntry: false }) === undefined;
   const suffix = isFree ? '' : `.moved-${randomBytes(4).toString('hex')}`;

@@ -61,8 +61,9 @@ const loweredCounts = (cpus: number, environment: Environment): Record<string, s
 };
 
 /**
- * `common` is the environment shared by all commands, and `own` holds this command's additional
- * variables.
+ * Returns the variables that limit a command to `cpus` threads, without overriding the user's own
+ * settings. `common` is the environment shared by all commands, and `own` holds this command's
+ * additional variables.
  */
 export const threadVariables = (
   cpus: number,

@@ -1,6 +1,6 @@
 /**
- * Stores the masters' command line arguments, so that commands such as `add` can read them while
- * the job is still queued.
+ * Stores the arguments with which a submitted job's masters will start, so that commands such as
+ * `add` can read them while the job is still queued.
  */
 import { readFileSync } from 'node:fs';
 import { withStoreError } from '../../base/errors/errors.ts';
@@ -23,8 +23,8 @@ const readText = (path: string): string =>
 
 /**
  * Recovers the arguments from the batch script, for releases that predate `--with` and stored only
- * the script. It has one line per option and one for the command. Options that contain control
- * characters are omitted, and command arguments that contain them remain escaped.
+ * the script. The script has one line per option and one for the command. Options that contain
+ * control characters are omitted, and command arguments that contain them remain escaped.
  */
 export const parseLegacyScriptArguments = (script: string): string[] =>
   script

@@ -72,7 +72,10 @@ export interface BatchSubmitOptions {
    * hyphens.
    */
   readonly ticket: string;
-  /** Options that delay the first start, such as a begin time or a hold, are left out. */
+  /**
+   * True if this batch job replaces an earlier one. Options that delay the first start, such as a
+   * begin time or a hold, are then omitted.
+   */
   readonly isReplacement?: boolean;
   /** The new batch job starts after these have ended. */
   readonly after?: readonly string[];
@@ -87,8 +90,9 @@ export interface ScriptSyntax {
   /** Expands to the ticket of the batch job, within double quotes. */
   readonly ticket: string;
   /**
-   * Expands to the identity of the submission that has queued the batch job. A system that keeps no copy
-   * of the script needs it, because a later submission may have put its own script at the same path.
+   * Expands to the unique ID of the submission that queued the batch job. Needed for batch systems
+   * that do not copy the script when it is submitted: a later submission may put its own script at
+   * the same path, so an ID embedded in the script could be wrong.
    */
   readonly identity?: string;
   /** Shell lines that prepare the environment before the master starts. */
@@ -174,8 +178,9 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
   /**
-   * The capability that this system's submissions list in `requires`. Set for systems that are
-   * unknown to the releases before 0.2.0 that use storage format 5.
+   * A feature name that this system's submissions list in their `requires` field, so that a release
+   * without support for the system rejects them clearly. Set for systems that some releases before
+   * 0.2.0 lack, although they read the same storage format (5).
    */
   readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
@@ -204,8 +209,9 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
   /** The command that `submit` runs. */
   submitCommand(jobs: BatchJobs, script: string, options: BatchSubmitOptions): string[];
   /**
-   * Resolves to the id. The system must itself restart a batch job whose node fails. The error has
-   * `details.isRefusal` if it is certain that nothing was queued.
+   * Submits a batch job and resolves to its id. It must be submitted so that the batch system
+   * restarts it if its node fails. On failure, the error has `details.isRefusal` if it is certain
+   * that nothing was queued.
    */
   submit(jobs: BatchJobs, script: string, options: BatchSubmitOptions): Promise<string>;
   /**
@@ -213,7 +219,10 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
    * `RefusalKind`.
    */
   refusalKind(message: string): RefusalKind | null;
-  /** Whether the site has accepted this batch job, but will not start it with that much memory. */
+  /**
+   * Whether the site has accepted this batch job, but will never start it because it requests too
+   * much memory.
+   */
   exceedsMemoryLimit?(jobs: BatchJobs, id: string): Promise<boolean>;
   /**
    * Whether the batch system killed processes of this finished batch job for exceeding their memory

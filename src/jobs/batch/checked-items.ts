@@ -14,7 +14,7 @@ import type { StoredSubmission } from './submission.ts';
 const CHARACTERS_MAX = 64 * 2 ** 20;
 const NAME = 'the checked items';
 
-/** One line of JSON for each item. */
+/** Accumulates the list, as one line of JSON per item. */
 export class CheckedItems {
   private readonly lines: string[] = [];
   private characters = 0;
@@ -31,7 +31,10 @@ export class CheckedItems {
   }
 }
 
-/** Throws E_RECORD. Each pass over the result decodes the items one by one. */
+/**
+ * Reads the stored list. The items are decoded lazily, each time the result is iterated. Throws
+ * E_RECORD if the file is missing or damaged.
+ */
 export const readCheckedItems = ({ directory, record }: StoredSubmission): Iterable<OpenItem> => {
   if (record.checked === undefined) return [];
   const file = { name: NAME, sha256: record.checked.sha256 };

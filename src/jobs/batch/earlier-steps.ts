@@ -17,7 +17,10 @@ import type { TicketLog } from './tickets.ts';
  */
 export type AwaitedJobs = readonly string[] | null;
 
-/** The parts of a submission that are needed to order steps. */
+/**
+ * The parts of a submission (the stored state of one `flockstep submit`) that are needed to order
+ * steps.
+ */
 interface SubmittedStep {
   readonly directory: RealDirectory;
   readonly record: Submission;

@@ -7,10 +7,14 @@ import { latestView } from '../../coordinator/members/stored-view.ts';
 import { regenerateBatchJobName } from './names.ts';
 import { StoredSubmission } from './submission.ts';
 
-/** False if the submission was stopped or failed, or if another run has changed the job since. */
+/**
+ * Whether a closed submission may get a follow-up. False if it was stopped or failed, or if another
+ * run has changed the job since.
+ */
 export const mayBeContinued = async (submission: StoredSubmission): Promise<boolean> => {
   const end = await submission.readEnd();
-  // Root closes the submission when the work is done, and records the end a moment later.
+  // No outcome has been recorded yet. This is normal: the root master closes the submission when
+  // the work is done, and records the outcome a moment later.
   if (end === null) return true;
   return (
     ['', 'E_EARLIER_FAILED', 'E_EXPORT'].includes(end.code) &&
@@ -18,7 +22,9 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
   );
 };
 
-/** Resolves to the open submission, which another process may have created. */
+/**
+ * Creates the follow-up of `ended`. If another process has created it first, resolves to that one.
+ */
 export const createFollowUp = async (ended: StoredSubmission): Promise<StoredSubmission | null> => {
   const { directory, record } = ended;
   const { schema: _schema, digest: _digest, continues = record.number, ...kept } = record;

@@ -1,7 +1,8 @@
 /**
- * Propagates a job's state changes (pause, stop, completion) to the submitted downstream steps that
- * read it. Each such step registers a file in the job's `submissions/later/`. The file is only a
- * hint: the step's own record determines whether it still reads the job.
+ * Propagates a job's state changes (pause, stop, completion) to the downstream pipeline steps that
+ * read it and were queued with `flockstep submit`. Each such step registers a file in the job's
+ * `submissions/later/`. The file is only a hint: the step's own record determines whether it still
+ * reads the job.
  */
 import { realpathSync } from 'node:fs';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -111,9 +112,11 @@ export const startLaterSteps = async (directory: RealDirectory): Promise<string[
   });
 
 /**
- * Call this once the job has ended and its batch jobs on dead nodes have been cancelled. If one of
- * those lingers in the queue, it blocks the downstream batch jobs, so they are revoked and
- * `startLaterSteps` submits new ones.
+ * Frees downstream steps from their dependency on a batch job that is stuck on a dead node. Some
+ * batch systems keep such a job in the queue even after it is cancelled, which blocks its
+ * dependents. In that case, this revokes the downstream batch jobs, so that `startLaterSteps`
+ * submits new ones. Call it once the job has ended and its remaining batch jobs have been
+ * cancelled.
  */
 export const detachLaterSteps = async ({
   system,

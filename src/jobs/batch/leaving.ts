@@ -62,7 +62,10 @@ const isKnownClosed = (submission: Reconcilable): boolean =>
 export class Replacement {
   private readonly submission: Reconcilable;
   private readonly leaving: Leaving;
-  /** The attempts that were refused, or that have submitted something. */
+  /**
+   * The number of failed attempts that count towards the limit: those that were rejected, or that
+   * sent a submit request.
+   */
   private rounds = 0;
   private hasSubmitted = false;
 
@@ -85,7 +88,8 @@ export class Replacement {
       } catch (error) {
         if (!isBatchError(error)) throw error;
         if (this.hasSubmitted || error.details.isRefusal === true) this.rounds += 1;
-        // If the allocation ends first, root or the next `resume` submits the successor.
+        // Mark the node as needing a replacement, so that if this allocation ends before a retry
+        // succeeds, the root master or the next `resume` submits the successor.
         if (ticket !== null) await tickets.mark(ticket, 'due').catch(ignoreFailure);
         if (this.rounds >= (await this.roundsAfter(error)) || clock.now() > untilMs) {
           await this.noteRefusal(error).catch(ignoreFailure);
@@ -105,10 +109,11 @@ export class Replacement {
   }
 
   /**
-   * Returns the attempt limit for this error. A successor counts towards the site's job limit while
-   * its predecessor is still running. When several masters hit that limit together, only the last
-   * one retries; the others exit to make room, and the last one's successor requests their nodes
-   * again.
+   * Returns the attempt limit for this error.
+   *
+   * A successor counts towards the site's job limit while its predecessor is still running. When
+   * several masters hit that limit together, only the master with the newest ticket retries, and
+   * the others exit to make room. Its successor later requests replacements for their nodes.
    */
   private async roundsAfter(error: FlockstepError): Promise<number> {
     const { submission } = this;

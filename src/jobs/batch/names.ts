@@ -14,7 +14,7 @@ export const generateBatchJobName = (wanted: string, directory: string): string 
   return `${start}-${place}${randomBytes(2).toString('hex')}`;
 };
 
-/** Another name for the same directory. */
+/** Returns a different name with the same prefix and directory hash. */
 export const regenerateBatchJobName = (name: string): string => {
   const drawn = `${name.slice(0, -4)}${randomBytes(2).toString('hex')}`;
   return drawn === name ? regenerateBatchJobName(name) : drawn;

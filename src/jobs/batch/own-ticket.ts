@@ -45,7 +45,8 @@ export class OwnTicket {
   }
 
   /**
-   * A batch job without a ticket ignores pauses, because `resume` could not request its node again.
+   * Whether the job is paused. Always false for a batch job from an old release that has no ticket,
+   * because `resume` could not request its node again.
    */
   async isPaused(): Promise<boolean> {
     return (
@@ -73,8 +74,9 @@ export class OwnTicket {
   }
 
   /**
-   * Releases the node for a pause, then checks the pause again. A concurrent `resume` may have
-   * counted this batch job as still running, in which case it must arrange its own replacement.
+   * Releases the node because the job is paused, then checks whether it still is. A concurrent
+   * `resume` may have counted this batch job as running and not replaced it, so this batch job must
+   * then arrange its own replacement.
    */
   async leaveForPause(): Promise<void> {
     this.leaving.say('the job is paused: this node is released until `flockstep resume`');

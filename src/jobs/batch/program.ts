@@ -21,7 +21,10 @@ const REASON_CHARACTERS_MAX = 256;
  * unresponsive qmaster.
  */
 export const REQUEST_TIMEOUT_MS = 120_000;
-/** A query gets less time than a request, because a user waits for the answer. */
+/**
+ * The timeout for read-only queries. It is shorter than REQUEST_TIMEOUT_MS, because a user is
+ * waiting for the answer.
+ */
 const QUERY_TIMEOUT_MS = 20_000;
 /**
  * The timeout for querying the batch job's time limit. After this, the master starts without
@@ -46,8 +49,9 @@ const causeIn = (stderr: string, program: string): string =>
     .join('; ');
 
 /**
- * Node reports only some failures to start through `ended`. It throws the others, such as ENOMEM, E2BIG
- * and ENOTDIR, and callers must get E_BATCH with details for those too.
+ * Starts the program. Node reports some spawn failures asynchronously, and throws others, such as
+ * ENOMEM, E2BIG and ENOTDIR. The thrown ones are converted here, so that callers get E_BATCH in
+ * both cases.
  */
 const start = (program: string, words: readonly string[], options: ProgramOptions): Child => {
   try {

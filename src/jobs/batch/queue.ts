@@ -1,5 +1,6 @@
 /**
- * Queries the batch system for a submission's batch jobs, for `status`, `top`, `why` and `wait`.
+ * Queries the batch system for the batch jobs of a submission (one `flockstep submit`), for
+ * `status`, `top`, `why` and `wait`.
  *
  * The batch system's controller serves the whole cluster. To limit the load, these commands share
  * each response through a cache file, and stop querying once the submission has ended. A process
@@ -147,7 +148,10 @@ export const allocationsOf = async (
   }
 };
 
-/** Null unless a submission is open. */
+/**
+ * Summarizes the job's batch jobs. Null if the job was never submitted, or its last submission has
+ * ended.
+ */
 export const readAllocations = async (directory: RealDirectory): Promise<Allocations | null> => {
   const submission = await StoredSubmission.open(directory);
   return submission === null || submission.isClosed ? null : allocationsOf(submission);

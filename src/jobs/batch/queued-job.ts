@@ -137,7 +137,10 @@ export class QueuedJob {
     return { added, retried };
   }
 
-  /** `added` and `retried` count the requested items that the check had not found. */
+  /**
+   * Returns all queued items. `added` and `retried` count those that later requests added or
+   * requeued, excluding any that the check had already found.
+   */
   private async read(): Promise<{ items: Iterable<QueuedItem>; added: number; retried: number }> {
     const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
     const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
@@ -179,7 +182,10 @@ export class QueuedJob {
     };
   }
 
-  /** An item that the ledger lacks has the key ''. */
+  /**
+   * Lists the stored results together with the queued items. An item that is not in the ledger yet
+   * has '' as its key.
+   */
   async listing(options: ListOptions, job = this.job): Promise<ResultListing> {
     return listingOf(await this.results(options, job), { ...options, areMarked: true });
   }
@@ -201,7 +207,10 @@ export interface OpenedResults {
   readonly list: (options: ListOptions) => Promise<ResultListing>;
 }
 
-/** `jobOfResults` and `readListing` for a job that may be queued. */
+/**
+ * Opens a job's results like `jobOfResults` and `readListing`, but includes the queued items if the
+ * job is still waiting to start.
+ */
 export const openResults = async (dirs: ResultsDirs): Promise<OpenedResults> => {
   const queued =
     dirs.dir === null ? null : await QueuedJob.open(openCoordinationForReading(dirs.dir));

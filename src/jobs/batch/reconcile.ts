@@ -1,8 +1,8 @@
 /**
- * Reconciles the batch system's queue with the job's desired state. This is the only place that
- * submits, replaces and cancels a submission's batch jobs. Any number of processes may call it
- * concurrently. Each batch job has a ticket: a numbered record, stored before it is submitted, that
- * authorizes it to run until the ticket is revoked (tickets.ts).
+ * Reconciles the batch system's queue with the desired state of a submission (one
+ * `flockstep submit`), by submitting, replacing and cancelling batch jobs. Any number of processes
+ * may do this concurrently. Each batch job has a ticket: a numbered record, stored before it is
+ * submitted, that authorizes it to run until the ticket is revoked (tickets.ts).
  *
  * Callers change the job's state first and then call `reconcile`, which rereads the state after
  * each batch job that it submits. If two callers race, at least one therefore sees the other's
@@ -124,8 +124,9 @@ class Reconciler implements ReconcileProgress {
 
   doubtedMs(ticket: number): number {
     const now = this.submission.clock.now();
-    // Restart the wait when the queue turns empty. An empty response may be wrong, and hide a
-    // previously listed batch job that must be cancelled.
+    // Count only the time since the queue listing became empty, if that is shorter. An empty
+    // listing may be a transient error, and hide a previously listed batch job that must be
+    // cancelled.
     return now - Math.max(this.doubtedSince.get(ticket) ?? now, this.emptySinceMs ?? -Infinity);
   }
 
@@ -183,7 +184,7 @@ class Reconciler implements ReconcileProgress {
   private async cancelAll(): Promise<void> {
     const { system, record } = this.submission;
     const { endsRunning = false, spared } = this.options;
-    // A batch job that is ending may be on its way back into the queue.
+    // Include batch jobs that are terminating, because they may be about to be requeued.
     const chosen = this.queue.filter(
       ({ id, state }) => id !== spared && (endsRunning || state !== 'running'),
     );
@@ -216,8 +217,8 @@ class Reconciler implements ReconcileProgress {
   }
 
   /**
-   * Searches the queue for the batch job from a submit request that this call made without getting
-   * a response.
+   * If one of this call's submit requests got no response, looks for the resulting batch job in the
+   * queue and records its id.
    */
   private async identify(now: Tickets): Promise<void> {
     const { system, record, tickets } = this.submission;
@@ -235,7 +236,7 @@ class Reconciler implements ReconcileProgress {
     }
   }
 
-  /** Resolves to true if it has tried to submit anything. */
+  /** Submits the batch jobs that are missing. Resolves to true if it tried to submit any. */
   private async fill(): Promise<boolean> {
     const before = this.own.size;
     const { tickets } = this.submission;

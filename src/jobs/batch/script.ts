@@ -23,7 +23,10 @@ const quoted = (word: string): string => {
 
 const line = (words: readonly string[]): string => words.map(quoted).join(' ');
 
-/** Counts the restarts of one batch job, so its successor must not inherit it. */
+/**
+ * The environment variable that counts the script's restarts within one batch job. A successor
+ * batch job must not inherit it.
+ */
 export const RESTARTS_VARIABLE = 'flockstep_restarts';
 
 /**

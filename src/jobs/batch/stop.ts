@@ -1,4 +1,7 @@
-/** The part of `stop` that concerns the batch jobs of `submit`. */
+/**
+ * Implements the part of `flockstep stop` that cancels the batch jobs of a submission (one
+ * `flockstep submit`).
+ */
 import { ERRORS } from '../../base/errors/errors.ts';
 import { plural } from '../../base/strings/words.ts';
 import { listedPosition, readAt } from '../../runner/steering/log.ts';

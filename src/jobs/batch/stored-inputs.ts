@@ -31,7 +31,7 @@ export const checkedInput = (name: string, content: Buffer): CheckedInput => ({
 
 const inputsDirectoryOf = (submission: number): string => `${layout.submission(submission)}/inputs`;
 
-/** Resolves to the `inputs` of the submission's record. */
+/** Stores the copies, and resolves to the value for the `inputs` field of submission.json. */
 export const storeInputs = async (
   directory: RealDirectory,
   submission: number,
@@ -45,7 +45,10 @@ export const storeInputs = async (
   return inputs.map(({ name, sha256, content }) => ({ name, sha256, bytes: content.length }));
 };
 
-/** Throws E_RECORD. `dir` is the coordination directory. */
+/**
+ * Reads and verifies a stored copy. `dir` is the coordination directory. Throws E_RECORD if the
+ * copy is missing or damaged.
+ */
 export const readStoredInput = (
   dir: string,
   submission: number,
@@ -63,13 +66,16 @@ export const readStoredInput = (
   );
 };
 
-/** A value of the flag `--stored-input`. */
+/** Formats the value of the `--stored-input` flag, by which the batch script refers to a copy. */
 export const referenceTo = (
   submission: number,
   { name, sha256 }: Pick<CheckedInput, 'name' | 'sha256'>,
 ): string => `${submission}/${sha256}=${name}`;
 
-/** Each use reads and verifies the copy anew, so that no master keeps a long list in memory. */
+/**
+ * Parses `--stored-input` values. Each `read` loads and verifies the copy again, so that no master
+ * keeps a long list in memory.
+ */
 export const storedCopies = (dir: string, references: readonly string[]): Copies =>
   new Map(
     references.map((reference) => {

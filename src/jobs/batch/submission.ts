@@ -87,11 +87,14 @@ const deviceAt = (path: string): number =>
 
 const NUMBER = /^[1-9][0-9]{0,9}$/;
 
-/** 0 if nothing was submitted. */
+/** The number of the latest submission, or 0 if nothing was submitted. */
 export const lastSubmissionNumber = (directory: RealDirectory): number =>
   highestNumber(directory.listFresh(layout.submissions) ?? [], NUMBER);
 
-/** The numbers of removed submissions count too, because their batch jobs may still start. */
+/**
+ * The number for a new submission. Numbers of removed submissions are not reused, because their
+ * batch jobs may still start.
+ */
 export const nextSubmissionNumber = (directory: RealDirectory): number => {
   const names = directory.listFresh(layout.submissions) ?? [];
   const numbers = names.map((name) => name.replace(/\.retired$/, ''));
@@ -143,8 +146,8 @@ export class StoredSubmission implements Reconcilable {
   }
 
   /**
-   * Null if there is no such submission, or if the directory is a copy, since the batch jobs belong
-   * to the original.
+   * Opens a submission. Returns null if it does not exist, or if the job's directory is a copy,
+   * because the batch jobs then belong to the original directory.
    */
   static async open(
     directory: RealDirectory,
@@ -213,7 +216,10 @@ export class StoredSubmission implements Reconcilable {
     throw new FlockstepError('E_STORE', `${this.directory.root} is no longer mounted`);
   }
 
-  /** The directory was renamed, so the batch script no longer finds it. */
+  /**
+   * Whether the job's directory has been moved, in which case the batch script can no longer find
+   * it.
+   */
   get hasMoved(): boolean {
     const { path } = this.record;
     const inodeAt = (place: string): bigint | undefined => {
@@ -239,7 +245,10 @@ export class StoredSubmission implements Reconcilable {
     if (!this.isGone) mkdirSync(this.hostPath('closed'), { recursive: true });
   }
 
-  /** Like `close`, for a job that is exported before its end is recorded. */
+  /**
+   * Like `close`, but also records that the root master will write end.json only after `--export`
+   * has finished.
+   */
   closeForExport(): void {
     if (!this.isGone) mkdirSync(this.hostPath('exports'), { recursive: true });
     this.close();
@@ -308,7 +317,10 @@ export class StoredSubmission implements Reconcilable {
       : null;
   }
 
-  /** Only the first recorded end counts. Resolves to true if this call has recorded it. */
+  /**
+   * Records how the submission ended, unless an outcome is already recorded. Resolves to true if
+   * this call recorded it.
+   */
   end(end: End): Promise<boolean> {
     return this.writeEnd(this.path('end'), end);
   }
@@ -353,7 +365,10 @@ export class StoredSubmission implements Reconcilable {
     await this.writeEnd(`${this.path('tickets')}/${ticket}.refused.json`, end);
   }
 
-  /** Null unless the batch system has refused the last submission of a batch job. */
+  /**
+   * If the batch system rejected the most recent request for a batch job, returns that rejection.
+   * Otherwise null.
+   */
   async lastRefusal(): Promise<AllocationEnd | null> {
     const { last } = await this.tickets.read();
     return this.readIfListed(`${this.path('tickets')}/${last}.refused.json`);

@@ -1,17 +1,17 @@
 /**
- * Stores a submission's tickets in its batch-jobs/ directory. A ticket authorizes one batch job: it
- * is stored before the batch job is submitted, and the batch job does work only while the ticket is
- * valid.
+ * Stores the tickets of a submission (the batch jobs queued by `flockstep submit`) in its
+ * batch-jobs/ directory. A ticket is a record that authorizes one batch job: it is stored before
+ * the batch job is submitted, and the batch job does work only while the ticket is valid.
  *
  * Tickets are numbered consecutively, and each number can be created only once. A writer that loses
  * the race for a number reads the winning ticket and decides again, so two writers never request
  * the same node. Later events for ticket <k> are recorded by markers, mostly empty directories:
  *
  * - <k>.id.<id>: the id of its batch job.
- * - <k>.due, <k>.idle: its node may be requested again (rules/queue-plan.ts).
+ * - <k>.due, <k>.idle: a replacement batch job may be submitted (see rules/queue-plan.ts).
  * - <k>.void: the ticket is revoked.
- * - <k>.refused.json: why the batch system rejected it (submission.ts).
- * - <k>.followed: a later ticket has replaced it.
+ * - <k>.refused.json: why the batch system rejected the batch job (submission.ts).
+ * - <k>.followed: a later ticket has replaced this one.
  */
 import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../base/ports/clock.ts';

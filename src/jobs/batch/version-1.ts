@@ -1,8 +1,10 @@
 /**
- * Manages the batch jobs of version 1 submissions, which may still be queued after an upgrade.
- * Unlike newer submissions, they store no record (ticket) per batch job, so batch jobs are counted
- * from the queue listing. In place of a ticket, the script gets a slot: an ID for the requested
- * node.
+ * Manages batch jobs that an older release of `flockstep submit` queued in the version 1 format,
+ * and that may still be queued after an upgrade.
+ *
+ * The current format stores a record, called a ticket, for each batch job. Version 1 does not, so
+ * its batch jobs are counted from the queue listing. The `ticket` argument of its batch script is
+ * just a random ID for the requested node, stored as `slot`.
  */
 import { randomBytes } from 'node:crypto';
 import { queryBatchQueue } from './queue.ts';

@@ -94,7 +94,7 @@ export class Export {
    */
   private readonly occupants: Map<string | undefined, ManifestEntry[]>;
   private readonly byItem: Map<string | undefined, ManifestEntry[]>;
-  /** The entries of other jobs, by each of their files. */
+  /** The manifest entries that other jobs wrote, indexed by each of their file paths. */
   private readonly foreign = new Map<string, ManifestEntry>();
   /** For each item whose stderr exists only in the logs, the path to export it to. */
   private readonly silent = new Map<string, { path: string; isRepair: boolean }>();
@@ -124,7 +124,10 @@ export class Export {
       if (this.isForeign(entry)) for (const path of entry.paths) this.foreign.set(path, entry);
   }
 
-  /** Brings the directory up to date. `chosen` are the rows that the constructor was given. */
+  /**
+   * Brings the directory up to date. `chosen` must be the same results that were passed to the
+   * constructor.
+   */
   async write(chosen: Iterable<ItemResult>): Promise<void> {
     const { root } = this.tree;
     if (realpathSync(root).startsWith(`${realpathSync(this.source.output)}/.flockstep`))
@@ -155,7 +158,10 @@ export class Export {
     );
   }
 
-  /** Skips the first two paths, which are stdout and stderr. */
+  /**
+   * Whether any of the entry's {out} files still exists. The first two paths are skipped, because
+   * they are stdout and stderr.
+   */
   private hasOutFiles({ paths }: ManifestEntry): boolean {
     return paths.slice(2).some((path) => this.tree.has(path));
   }
@@ -252,7 +258,8 @@ export class Export {
     const of = attemptOf(result);
     const occupants = this.occupants.get(`${directory}/stdout`) ?? [];
     const isCurrent = before?.of === of && occupants.length === 1 && before === occupants[0];
-    // Releases that predate `--with` exported no pickles.
+    // Export a Python call again if its entry comes from an older release, which did not export
+    // pickled return values.
     const isComplete = before?.withPickles === true || pythonCallOf(result) === null;
     if (isCurrent && isComplete && this.isIntact(before) && !this.mayBeEdited(before, result))
       return this.noteChanged(before);
@@ -310,7 +317,7 @@ export class Export {
     this.refused.push(`${printable(name ?? item)} is not exported: ${reason}`);
   }
 
-  /** Removes the directories of earlier exports that stand where a file or link now belongs. */
+  /** Removes previously exported directories whose paths are now needed for a file or link. */
   private removeReplacedDirectories(earlier: ManifestEntry[], { files }: ItemLayout): void {
     const { tree, guard } = this;
     for (const path of earlier.flatMap(everyPathOf))
@@ -335,7 +342,10 @@ export class Export {
     return found;
   }
 
-  /** Null if the entry has a current result. */
+  /**
+   * Classifies an entry that does not hold a current result of this job (see leftovers.ts). Null if
+   * there is nothing to warn about.
+   */
   private leftoverKindOf(
     entry: ManifestEntry,
     present: LatestResult | undefined,
@@ -346,7 +356,10 @@ export class Export {
     return present.current ? null : 'earlier';
   }
 
-  /** The directories that hold neither a current result nor one that was asked for. */
+  /**
+   * Returns the exported directories whose results are neither current nor selected for this
+   * export.
+   */
   leftovers(): Map<LeftoverKind, Set<string>> {
     const present = this.latestResults();
     const found = new Map<LeftoverKind, Set<string>>();
@@ -360,7 +373,10 @@ export class Export {
     return found;
   }
 
-  /** The number of overwritten results, without those of retired jobs in the same directory. */
+  /**
+   * Counts the results of other jobs that this export overwrote. Retired jobs that used the same
+   * coordination directory are not counted.
+   */
   async countOverwritten(): Promise<number> {
     const entries = [...this.overwritten];
     const job = entries.length === 0 ? null : await this.losses.job();
@@ -370,8 +386,9 @@ export class Export {
   }
 
   /**
-   * This job's entries for items that are not current. Entries written before format 5 do not
-   * identify their job, so they count as this job's only if they match the item's latest attempt.
+   * Returns the entries to prune: this job's entries for items that are not current. Entries
+   * written before storage format 5 do not identify their job, so they count as this job's only if
+   * they match the item's latest attempt.
    */
   private unwanted(): ManifestEntry[] {
     const { epoch, prunes } = this.source;

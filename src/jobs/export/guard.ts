@@ -5,8 +5,9 @@
  * manifest, or is a prefix of the new content. Any other file is preserved, and renamed if it is in
  * the way.
  *
- * Exceptions: a path that the manifest lists without a digest is assumed to be unchanged. On FUSE,
- * so is a file that this client has cached as empty or absent.
+ * There are two exceptions. A path that the manifest lists without a digest is assumed to be
+ * unchanged. On FUSE, a change also goes unnoticed while this client has the file cached as empty
+ * or absent.
  */
 import { createHash } from 'node:crypto';
 import { readlinkSync } from 'node:fs';
@@ -58,7 +59,8 @@ export class ExportGuard {
     if (status?.isSymbolicLink() === true) return digestOfBytes(readlinkSync(host, 'buffer'), LINK);
     if (status?.isFile() !== true) return null;
     const digest = digestOfFile(host, status.size);
-    // The file may have grown meanwhile, and a FUSE client learns its size only after a read.
+    // Check the size again: the file may have grown meanwhile, and a FUSE client refreshes its
+    // cached size only after a read.
     return this.tree.statusOf(path)?.size === status.size ? digest : null;
   }
 
@@ -70,7 +72,10 @@ export class ExportGuard {
     return !known.includes('') && !known.includes(this.digestAt(path) ?? '');
   }
 
-  /** Recognizes an unedited file on a server without blocking. `belongsToUser` decides all other cases. */
+  /**
+   * A non-blocking check, for network file systems, that a file is exactly as it was exported.
+   * False is inconclusive, so the caller then uses `belongsToUser`.
+   */
   private async isUnedited(path: string): Promise<boolean> {
     const { tree } = this;
     const known = this.digests.get(path);
@@ -109,7 +114,8 @@ export class ExportGuard {
    * place instead of being renamed.
    */
   put(path: string, content: Content, isRepair: boolean): Promise<void> {
-    // On a case-insensitive file system, the check of `a` must see the finished write of `A`.
+    // Serialize writes to paths that differ only in case, because they are the same file on a
+    // case-insensitive file system.
     const key = path.normalize().toLowerCase();
     return this.writes.run(() => this.checkAndPut(path, content, isRepair), key);
   }

@@ -113,7 +113,10 @@ export const itemLayout = (
   const tops = new Map(
     names.map((name, at) => [topOf(name), topOf((paths[at] as string).slice(folder.length + 1))]),
   );
-  /** Keeps the command's own spelling of a target wherever that still works. */
+  /**
+   * Adjusts a symbolic link's target so that it resolves in the export directory. A target that
+   * still works is left as the command wrote it.
+   */
   const retarget = (link: string, target: string): string => {
     const name = nameInOut(record, link, target);
     if (name === null) return anchored(output, record, link, target);

@@ -1,6 +1,6 @@
 /**
  * Handles leftovers: directories in an export that do not hold current results. Decides whether
- * they may be removed, and words the warnings about them.
+ * they may be removed, and formats the warnings about them.
  */
 import { relative } from 'node:path';
 import type { JobReader } from '../reader/open.ts';

@@ -31,7 +31,7 @@ type Source = ResultsDirs & { readonly epoch: string | null };
 export class ExportLosses {
   readonly found: { readonly name: string; readonly loss: Loss }[] = [];
   private readonly source: Source;
-  /** Null if no file will be linked. */
+  /** The destination of the export. Null if the results are only printed. */
   private readonly tree: ExportTree | null;
   private readonly losses: Losses;
   private readonly records: ResultRecords;
@@ -137,7 +137,8 @@ export class ExportLosses {
 
   private async faultOf(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
-    // A small file is never linked, so its status is needed only to get past a cached absence.
+    // Try a small file without calling stat first. Small files are never hard-linked, so stat is
+    // needed only if the read fails, to refresh a stale "not found" in this client's cache.
     const isSmall = (content.bytes ?? Infinity) <= SMALL_CONTENT_BYTES_MAX;
     if (isSmall && (await verifyStoredFile(path)) === null) return null;
     const status = await freshStatusAsync(path);
@@ -149,8 +150,9 @@ export class ExportLosses {
   }
 
   /**
-   * Returns the messages for the user. If a record was lost, also discards the content index, which
-   * would hide the loss from the suggested rerun.
+   * Returns the messages for the user. If a record was lost, also discards the job's index of
+   * stored files: the suggested rerun would trust that index instead of reading the records, and so
+   * miss the loss.
    */
   async conclude(written: 'exported' | 'printed' = 'exported'): Promise<string[]> {
     const { found } = this;

@@ -1,6 +1,7 @@
 /**
- * The manifest of an export directory: one line for each item, with the paths that were written for
- * it. An export appends a "begun" line before it writes an item, and rewrites the manifest at its end.
+ * The manifest of an export directory: one JSON line per item, listing the paths that were written
+ * for it. Before writing an item's files, an export appends a line marked "begun", in case it is
+ * interrupted. When it finishes, it rewrites the whole manifest.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +12,9 @@ import { parseJsonLines } from '../../base/strings/json.ts';
 
 export const MANIFEST = '.flockstep-export';
 
-/** Releases before format 5 wrote none of the optional keys. */
+/**
+ * One line of the manifest. The optional keys are absent in manifests from before storage format 5.
+ */
 export interface ManifestEntry {
   readonly item: string;
   /** Identifies the attempt. */
@@ -24,7 +27,10 @@ export interface ManifestEntry {
   readonly sizes?: readonly number[];
   /** The digest of each path; '' if it is not known. */
   readonly digests?: readonly string[];
-  /** Whether `paths` has the pickle of a Python call's result, if there is one. */
+  /**
+   * Set for a Python call if `paths` includes its pickled return value, or it has none. Older
+   * releases did not export return values.
+   */
   readonly withPickles?: boolean;
   /** The directories of {out}. */
   readonly directories?: readonly string[];
@@ -133,7 +139,7 @@ export const createManifestAppender = (root: string): ((entry: ManifestEntry) =>
   const waiting: ManifestEntry[] = [];
   let last = Promise.resolve();
   const flush = (): Promise<void> =>
-    // The first line break ends a line that was left incomplete.
+    // The leading newline terminates any incomplete line left by an interrupted export.
     appendLines(path, '', `\n${manifestBytes(waiting.splice(0)).toString()}`).catch((error) => {
       throw storeError('write', path, error);
     });

@@ -64,7 +64,10 @@ export const directoryOverlapTest = (items: Iterable<Named>): ((other: Named) =>
   return (other) => directoriesOf(other).some(isInside);
 };
 
-/** The names of the current items that share their name only with items that are not current. */
+/**
+ * Finds the current items whose name is also used by other items, but by no other current item. An
+ * export of current results needs no suffix to distinguish them. Returns their names by item key.
+ */
 export const plainNamesIn = (listing: ResultListing): Map<string, string> => {
   const shared = new Set(listing.parts.marks.sharedNames);
   const holders = new Map<string, string | null>();

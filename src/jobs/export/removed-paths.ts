@@ -11,7 +11,7 @@ import { closeQuietly, isGone, openFresh } from '../../host/fs/read.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 
 const FLAGS = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLLOW;
-/** An export works on a few directories at a time. */
+/** A small cache is enough, because an export works on only a few directories at a time. */
 const LISTINGS_MAX = 256;
 
 /**

@@ -4,8 +4,8 @@
  * Nothing is written or removed outside the root, no symbolic link below it is followed, and each
  * file is replaced atomically. Editing a linked file also damages the stored content.
  *
- * Paths are text, so that JSON can hold them. In a name that is not UTF-8, each byte from 0x80 is
- * written as a lone surrogate from U+DC80.
+ * Paths are strings, so that they can be stored in JSON. In a name that is not valid UTF-8, the
+ * bytes 0x80 to 0xFF are represented by the lone surrogates U+DC80 to U+DCFF.
  */
 import { isUtf8 } from 'node:buffer';
 import {
@@ -59,7 +59,10 @@ export type Content =
   /** A symbolic link. */
   | { readonly target: string };
 
-/** Each file is synced, and a file system batches concurrent syncs. */
+/**
+ * Concurrency helps even on a local disk, because every file is synced and the file system batches
+ * concurrent syncs.
+ */
 const LOCAL_WRITES_MAX = 16;
 const REMOTE_WRITES_MAX = 32;
 
@@ -88,7 +91,10 @@ export const validateExportPath = (path: string): string => {
   );
 };
 
-/** Node's recursive mkdir reports a full quota as ENOENT, and never returns below /proc. */
+/**
+ * Creates a directory and its parents. Node's recursive mkdir is avoided, because it reports a full
+ * quota as ENOENT and hangs on paths under /proc.
+ */
 const createRoot = (path: string): void => {
   if (existsSync(path)) return;
   createRoot(dirname(path));
@@ -99,7 +105,10 @@ const createRoot = (path: string): void => {
   }
 };
 
-/** Whether the system accepts the path, and that of the temporary file beside it. */
+/**
+ * Whether the path, and the path of a temporary file in the same directory, are within the system's
+ * length limits.
+ */
 export const fitsBelow = (root: string, path: string): boolean => {
   const bytesOf = (below: string): number => bytesOfText(join(root, below)).length;
   const temporaryBytes = bytesOf(dirname(path)) + 1 + TEMPORARY_NAME_BYTES;
@@ -116,7 +125,10 @@ type FileVerifier = (path: string) => Promise<ContentFault | null>;
 
 export class ExportTree {
   readonly root: string;
-  /** An export may use the whole thread pool, because no master is running in its process. */
+  /**
+   * The limit on concurrent file operations. An export may use the whole thread pool, because no
+   * master is running in its process.
+   */
   readonly lanes: SharedLanes;
   readonly calls: FileCalls;
   /**
@@ -124,13 +136,19 @@ export class ExportTree {
    * directory with a symbolic link.
    */
   private readonly made = new Set<string>();
-  /** The directories that `prepare` has created, of which this client can have no stale names. */
+  /**
+   * The directories that `prepare` has created. They are new, so this client cannot have stale
+   * cache entries for their contents.
+   */
   private readonly created = new Set<string>();
   private readonly preparing = new SerialQueue();
-  /** The paths that a running `put` is about to replace. They may still be absent, but are not free. */
+  /**
+   * The paths that `put` is currently writing. `moveAside` must not choose one of them, even if it
+   * does not exist yet.
+   */
   private readonly writing = new Set<string>();
   private readonly removed = new RemovedPaths((path) => this.hostPath(path));
-  /** The group that a setgid root gives to new files. */
+  /** If the root directory is setgid, the group that new files inherit. Otherwise null. */
   private readonly group: bigint | null;
   private supportsLinks: boolean | undefined;
   private readonly verifyFile: FileVerifier | undefined;
@@ -180,7 +198,10 @@ export class ExportTree {
     return path === '.' || this.made.has(path) || this.statusOf(path)?.isDirectory() === true;
   }
 
-  /** Undefined if the name is absent, or lies below a link. */
+  /**
+   * Returns the lstat result. Undefined if the path does not exist, or one of its parents is a
+   * symbolic link.
+   */
   statusOf(path: string): Stats | undefined {
     if (!isPlain(path) || !this.isDirectory(dirname(path))) return undefined;
     const status = lstatSync(this.hostPath(path), { throwIfNoEntry: false });
@@ -193,7 +214,10 @@ export class ExportTree {
     if (this.statusOf(path)?.isFile() === true) freshStatus(this.hostPath(path));
   }
 
-  /** Fetches from a server what `statusOf` would block for. */
+  /**
+   * On a network file system, lists the paths' directories in advance, so that `statusOf` does not
+   * have to block on those listings.
+   */
   async prefetch(paths: readonly string[]): Promise<void> {
     if (this.calls.isQuick) return;
     await forEachConcurrently(new Set(paths.map(dirname)), this.lanes, (directory) =>
@@ -202,8 +226,9 @@ export class ExportTree {
   }
 
   /**
-   * On a server, creates a directory or renews its names without blocking. Anything in the way, and any
-   * error, is left to `makeDirectory`.
+   * On a network file system, creates a directory without blocking or, if it exists, refreshes this
+   * client's cache of its entries. Errors and conflicting files are left for `makeDirectory` to
+   * handle.
    */
   async prepare(path: string): Promise<void> {
     if (this.calls.isQuick || path === '.' || this.made.has(path)) return;
@@ -252,7 +277,8 @@ export class ExportTree {
         const problem = (await this.verifyFile?.(source)) ?? null;
         if (problem !== null) throw new FlockstepError('E_RECORD', `${source} ${problem.text}`);
       }
-    // From Node 22 on, `copyFile` gives the copy the group of its source.
+    // Copy through streams so that the file inherits the directory's group. Since Node 22,
+    // `copyFile` gives the copy the group of its source.
     if (this.needsOtherGroup(status))
       await pipeline(
         createReadStream(source, { highWaterMark: SMALL_CONTENT_BYTES_MAX }),
@@ -263,7 +289,10 @@ export class ExportTree {
     if (attributes !== undefined) await setAttributes(this.calls, target, attributes);
   }
 
-  /** Call this when their files are in place. */
+  /**
+   * Creates the directories and sets their attributes. Call this after writing their files, which
+   * would change their modification times.
+   */
   async putDirectories(directories: ReadonlyMap<string, Attributes>): Promise<void> {
     for (const path of directories.keys()) this.makeDirectory(validateExportPath(path));
     await forEachConcurrently(directories, this.lanes, ([path, attributes]) =>
@@ -328,7 +357,10 @@ export class ExportTree {
   }
 }
 
-/** `prepare` may be creating the same directory for another item. */
+/**
+ * Tolerates an existing directory, because `prepare` may be creating it concurrently for another
+ * item.
+ */
 const makeUnlessPresent = (path: Buffer): void => {
   try {
     mkdirSync(path);

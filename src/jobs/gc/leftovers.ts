@@ -1,7 +1,8 @@
 /**
- * Plans the removal of the coordination files that masters and workers leave behind [P-141];
- * stages.ts handles the files of attempts. These files can be removed once a later view exists,
- * because it permanently drops the master and uses new lock files.
+ * Plans the removal of the coordination files that masters and workers leave behind [P-141]. A
+ * master's files can be removed once a later view has dropped it, which is permanent. A view's lock
+ * files can be removed once there is a later view, because each view has its own. The files of
+ * attempts are handled in stages.ts.
  *
  * Message files and the lock proof's nonce files are removed only with the whole job, because a
  * starting run may use them immediately.
@@ -65,7 +66,8 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void 
     for (const name of directory.listFresh(parent) ?? [])
       if (isDead(name)) plan.remove(`${parent}/${name}`);
   };
-  // In formats 1 to 4, a payload file's name is only a digest, so it does not identify the sender.
+  // Payload files hold the bodies of large messages. In storage formats 1 to 4, their names are
+  // only a digest and do not identify the sender, so they are removed only when no master is alive.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
   // Keep these files while any member is alive, because it may still read a departed member's
   // messages or exit status.

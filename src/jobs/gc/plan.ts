@@ -17,8 +17,8 @@ type Action = Collection['actions'][number];
 type Step = () => Promise<'skipped' | void>;
 
 /**
- * Steps run in order, and an exception aborts the collection. A fencing step therefore protects all
- * later steps.
+ * Steps run in order, and an exception aborts the collection. A removal can therefore rely on the
+ * success of earlier steps, such as one that locks out stalled masters.
  */
 export class CollectionPlan {
   readonly ports: CollectionPorts;

@@ -58,7 +58,10 @@ const overtaken = (): FlockstepError =>
     'a run or another gc started in the meantime, so no more results are removed: try again afterwards',
   );
 
-/** Step 1. Resolves to the end of the request log, up to which the survey of the job is valid. */
+/**
+ * Step 1. Throws E_IN_USE unless the job is idle. Resolves to the current end of the request log,
+ * which step 3 uses to detect a run or request that has arrived since this check.
+ */
 export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEnd> => {
   const { directory } = ports;
   checkNoneLive(directory.root, found);
@@ -71,8 +74,9 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     throw inUse("a stored request is waiting for the next run: rerun the job's command first");
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
-  // In a lazily created ledger, an unwritten shard records no view, so the request log determines
-  // which masters it accepts [P-321].
+  // A shard rejects masters from before the last view that wrote to it. If the ledger was created
+  // lazily, a shard may never have been written, and the request log supplies that view instead
+  // [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
   const ofUnwritten = log?.ledgerSince ?? log?.view ?? 0;
   const oldest = Math.min(latest, ...states.map(({ view }) => view || ofUnwritten));

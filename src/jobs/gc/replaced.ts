@@ -76,8 +76,8 @@ const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Prom
 };
 
 /**
- * An item that was merely omitted from the last run does not count as replaced. Without a ledger,
- * the result is empty.
+ * Returns the keys of the replaced items, or an empty set if there is no ledger. An item that was
+ * merely omitted from the last run does not count as replaced.
  */
 export const replacedItems = async (
   job: JobReader | null,
@@ -96,8 +96,9 @@ export const replacedItems = async (
     const sourcesOf = sourcesIn(job);
     for (const [item, successor] of successorsIn(listing)) {
       const [older, newer] = [selectionOf(item), selectionOf(successor)];
-      // Require the successor to be at least as new. A result from before its input directory was
-      // moved is not marked as superseded, so it could look like a successor.
+      // Require the successor to come from the same or a later selection. After an input directory
+      // is moved, the results for its old location are not marked as superseded, so they could be
+      // mistaken for successors.
       if (older <= newer && (await sourcesOf(older)) === (await sourcesOf(newer)))
         replaced.push(item);
     }

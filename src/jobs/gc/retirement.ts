@@ -125,13 +125,16 @@ export const planFence = (
   return retirement;
 };
 
-/** Whether an epoch that the latest view does not use can never be used again. */
+/**
+ * Whether an epoch other than the current job's can never be used again. `names` lists its
+ * directory, and `isFenced` means that this `gc` performs steps 1 and 2.
+ */
 const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
-  // Up to format 4, retirement started by moving the views into the epoch's directory, so this is
-  // an interrupted retirement.
+  // Up to storage format 4, retirement started by moving the views into the epoch's directory, so
+  // this is an interrupted retirement.
   if (names.includes(layout.views)) return true;
-  // A ledger here was created by a master trying to start a new job. Once this process takes the
-  // next view number, that master has lost the race.
+  // If an epoch that was not retired has a ledger, a master created it while trying to start a new
+  // job. That master loses the race once step 2 takes the next view number.
   if (isFenced) return isRetired || names.includes('ledger');
   return isRetired && names.includes('job.json');
 };
@@ -173,7 +176,8 @@ export const planRetired = (
     const target = `${layout.retired}/${name}`;
     const step = async (): Promise<void> => {
       await directory.makeDirectory(layout.retired);
-      // The source is absent if another `gc` moved it, or this rename did and its reply was lost.
+      // A missing source is not an error: either another `gc` moved it, or this rename succeeded
+      // and was retransmitted after a lost reply.
       if ((await directory.retire(source, target)) === 'taken') throw noClobber(directory, target);
     };
     plan.add(step, { kind: 'retire', path: directory.hostPath(source) });

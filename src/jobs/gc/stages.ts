@@ -1,7 +1,8 @@
 /**
  * Plans the removal of stages [P-140]. A stage holds the private files of one attempt, such as
- * {out}, and is removed only if the attempt's lease token can never commit. The ledger that `gc`
- * read may be stale, but it is a real past state and tokens only increase, so these rules are safe:
+ * {out}. Its name contains the item and the lease token, and it is removed only if that lease can
+ * never commit a result. The ledger that `gc` read may be stale, but it is a real past state and
+ * tokens only increase, so these rules are safe:
  *
  * - Unknown item, or a lower token in the ledger: keep the stage, because its lease is not visible
  *   yet.
@@ -10,8 +11,9 @@
  * - Same token in any other state, or a higher token: remove it.
  *
  * Stages of other jobs are kept, unless those jobs were retired from this coordination directory.
- * One release groups stages in per-master directories with a marker; such a directory is removed
- * after its last stage.
+ *
+ * In a legacy layout, stages are grouped in one directory per master, which also holds a marker
+ * file. Such a directory is removed after its last stage.
  */
 import { basename, dirname } from 'node:path';
 import { revokeLeases } from '../../runner/ledger/leases.ts';
@@ -124,8 +126,9 @@ const planMasterDirectory = (plan: CollectionPlan, directory: string): void => {
 };
 
 /**
- * `retired` are the epochs whose ledger is gone when these steps run. Leased stages come last,
- * because their revocation needs room on a disk that may be full.
+ * `retired` lists the epochs whose ledgers will have been removed by the time these steps run.
+ * Leased stages are removed after the others, because revoking a lease needs disk space and the
+ * disk may be full.
  */
 export const planStages = (
   plan: CollectionPlan,
@@ -142,8 +145,9 @@ export const planStages = (
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
   const decide = (staged: string): StageDecision => {
-    // A process may still be printing these files after its master has exited, and nothing records
-    // when it finishes, so they are kept until the job is retired.
+    // These files hold output that is waiting to be printed. A process may still be printing them
+    // after its master has exited, and nothing records when it finishes, so they are kept until the
+    // job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
     // These are copies made for `--with`. If their master was only stalled, it detects their
     // removal and fails the attempts that used them.

@@ -48,7 +48,7 @@ interface StoreOptions {
 const SURELY_VISIBLE_MS = 3_600_000;
 
 export class StoreCollection {
-  /** What the options have freed, or would free. */
+  /** The space that --replaced and --files have freed, or would free in a dry run. */
   private readonly freed = { ...noUsage(), linkedBytes: 0 };
   private readonly ports: StorePorts;
   private readonly options: StoreOptions;
@@ -81,8 +81,8 @@ export class StoreCollection {
   }
 
   /**
-   * None of an exploration's files are reported as removable, because its coverage log also refers
-   * to them.
+   * Measures the stored results. None of an exploration's files are reported as removable, because
+   * its stored coverage data also refers to them.
    */
   private async measure(found: Survey): Promise<void> {
     const store = await StoreSurvey.of(this.jobOf(found), this.ports.output);
@@ -170,8 +170,8 @@ export class StoreCollection {
       throw inUse(
         `another job may be running in ${output.root}: if it has finished, remove ${output.hostPath(STAGE_DIRECTORY)}`,
       );
-    // The file that links the output directory to its coordination directory is absent if the last
-    // run kept its records inside the output directory.
+    // Whether this job, or the last run in this output directory, has its coordination directory
+    // elsewhere. Such a run leaves a file in the output directory that points there.
     const isLinked =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))

@@ -61,9 +61,9 @@ export class StoreSurvey {
   readonly kept = noUsage();
   readonly files = new Removable();
   readonly replaced = new Removable();
-  /** The epochs of all records. */
+  /** The epochs of the jobs that wrote the result records. */
   readonly epochs = new Set<string>();
-  /** The current results whose record cannot be read, so that their files are unknown. */
+  /** The number of current results whose record cannot be read, so that their files are unknown. */
   unreadable = 0;
   private readonly output: RealDirectory;
   private readonly ahead: ReadAhead;
@@ -71,7 +71,7 @@ export class StoreSurvey {
   private readonly states: readonly ShardState[];
   private readonly replacedItems: ReadonlySet<string>;
   private readonly pickles: InputPickles;
-  /** The items with a kept result in `results/`. */
+  /** The items whose successful result in `results/` will be preserved. */
   private readonly published = new ShortKeys();
   private readonly seen = new ShortKeys();
   private readonly named = {
@@ -224,7 +224,11 @@ export class StoreSurvey {
       this.files.lines.push(formatFreedLine('files', key, this.lastLines?.toKeep(record)));
   }
 
-  /** Keeps what unfinished items need, and counts the records that were not found. */
+  /**
+   * Protects the files that the ledger refers to: those of results that are still being committed,
+   * and the pickled inputs of Python calls. Also counts the current results whose record was not
+   * found.
+   */
   private noteLedger(): void {
     const records = new ResultRecords(this.output);
     for (const { epoch, items, committing } of this.states)
@@ -247,8 +251,9 @@ export class StoreSurvey {
   }
 
   /**
-   * With `--feedback`, an agent or an exploration, a stored file is the only copy of an input. Without
-   * a ledger, that may be any file that no record names.
+   * Whether a stored file may be the only copy of an item's input, as happens with `--feedback`, an
+   * agent or an exploration. If the ledger is gone, this is assumed for every file that no result
+   * record refers to.
    */
   private mayBeInput(name: string): boolean {
     if (this.epoch === undefined)

@@ -26,8 +26,9 @@ export interface Survey {
   /** The IDs of the masters whose registers changed or appeared during the survey. */
   readonly live: readonly string[];
   /**
-   * Paths in the staging area for attempts, relative to the output directory: the per-master
-   * directories, and all entries two levels deep.
+   * The paths under the staging directory, where attempts keep their temporary files (stages.ts),
+   * relative to the output directory. Includes every entry two levels down, and the per-master
+   * directories of the legacy layout.
    */
   readonly staged: readonly string[];
   /**

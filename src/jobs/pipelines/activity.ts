@@ -18,7 +18,8 @@ export interface JobActivity {
   /** False while the ledger still has the previous run's selection. */
   readonly isCurrent: boolean;
   /**
-   * An opaque version that changes with each new view, submission, or request that affects items.
+   * An opaque version string. It changes with each new view, each `flockstep submit`, and each
+   * request that affects items.
    */
   readonly position: string;
   readonly job: JobReader | null;
@@ -89,8 +90,8 @@ export const readActivity = async (directory: RealDirectory): Promise<JobActivit
   const isCurrent = submission === null || !(await isAhead(submission, job));
   const found = { job, state, submission, position, isCurrent };
   if (state?.phase === 'running') {
-    // The root master starts the new selection before it first reports any activity, so reported
-    // activity implies that the selection is current.
+    // The root master starts the run's selection before it publishes its first progress report
+    // (`activity`). Once there is such a report, the ledger therefore has this run's selection.
     const isOpen = state.masters.some(({ activity }) => activity !== null);
     const kind = state.isPaused === true ? 'paused' : 'running';
     return { ...found, kind, isCurrent: isCurrent && isOpen };

@@ -5,13 +5,16 @@ import type { Named } from './earlier-results.ts';
 import { columnValueIn } from './items.ts';
 import { itemSourcesOf } from './step.ts';
 
-/** The reason, or undefined if the result is not affected. */
+/** Returns why the result for this input is outdated, or undefined if it is not affected. */
 export type WhyAffected = (input: InputFacts) => string | undefined;
 
 /** The results of an earlier job that its next run will replace. */
 export interface ReplacedResults {
   readonly items: Map<string, Pick<Named, 'parameters'> & { readonly reason: string }>;
-  /** Why the next runs may add or remove items, which can change any group. */
+  /**
+   * Set if rerunning the upstream steps may add or remove items, and gives the reason. That can
+   * affect every --group-by group.
+   */
   readonly whyOtherItems: string | undefined;
 }
 

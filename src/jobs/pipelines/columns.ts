@@ -38,8 +38,8 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
 };
 
 /**
- * `rows` are the rows of the step's own input values, and `used` are the placeholder names in its
- * command line. Throws E_USAGE.
+ * `rows` are the step's own input values, such as those after `:::`, and `used` are the names of
+ * the placeholders in its command line. Throws E_USAGE.
  */
 export const checkColumns = async (
   step: ResolvedStep,

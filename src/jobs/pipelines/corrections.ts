@@ -77,7 +77,7 @@ export class Corrections {
       this.usesColumn ??= await this.sources.findUsedColumns();
       if (columns.some(this.usesColumn)) continue;
       for (const column of columns) this.columns.add(column);
-      // A known item keeps its {#}.
+      // A reused item keeps its original item number, {#}.
       const numberParameter = done.parameters.filter(({ name }) => name === ITEM_NUMBER);
       const parameters = [...numberParameter, ...valuesOf(item.parameters)];
       this.reused.set(id, { ...item, id: done.content, parameters });

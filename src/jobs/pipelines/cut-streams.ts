@@ -1,10 +1,11 @@
 /**
  * Prevents a step's command from using an upstream stdout that --max-output truncated ("cut").
  * flockstep cannot know in advance whether the command needs that file, and simply omitting it
- * could go unnoticed in a shell pipeline or wildcard. Instead, `stdout` is a link to a placeholder
- * file, and the attempt fails if the placeholder's access time shows that it was read.
+ * could go unnoticed in a shell pipeline or wildcard. Instead, `stdout` is a link to a dummy file
+ * (the placeholder), and the attempt fails if that file's access time shows that it was read.
  *
- * Placeholders are on local storage, because shared file systems update access times late or never.
+ * The placeholder is on local storage, because shared file systems update access times late or
+ * never.
  */
 import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,8 +17,8 @@ export const REMEDY_FOR_CUT =
   'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';
 
 /**
- * Padded, because `wc -c` takes the size from stat without reading, unless it is a multiple of the
- * page size.
+ * Padded to a multiple of the page size, which forces `wc -c` to read the file. For other sizes it
+ * only calls stat, which would go undetected.
  */
 const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_536);
 
@@ -28,7 +29,10 @@ const PLACEHOLDER = '[flockstep: --max-output has cut this output]\n'.padEnd(65_
 export const isPlaceholder = (target: string): boolean =>
   /\/flockstep-cut-\w+\/stdout$/.test(target);
 
-/** The directories of abandoned attempts stay until the process exits. */
+/**
+ * The placeholder directories that still exist. Any that an abandoned attempt leaves behind are
+ * removed when the process exits.
+ */
 const directories = new Set<string>();
 
 const remove = (directory: string): void => {
@@ -40,8 +44,8 @@ const remove = (directory: string): void => {
 const removeAll = (): void => directories.forEach(remove);
 
 /**
- * Even with relatime, a read updates an access time that is older than the modification time
- * (mount(8)).
+ * Resets the access time to zero. Even on a relatime mount, a read updates an access time that is
+ * older than the modification time (mount(8)).
  */
 const markUnread = (path: string): void => utimesSync(path, 0, new Date());
 

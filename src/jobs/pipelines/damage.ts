@@ -26,7 +26,7 @@ const FILES_REMEMBERED = 4096;
 
 /** The verification state of one file, shared by all of a master's attempts. */
 class FileHistory {
-  /** Counts the links that these attempts have made. */
+  /** The number of hard links to the file that this master's attempts have created. */
   links = 0;
   private readonly path: string;
   private read: {
@@ -81,7 +81,7 @@ const checkSinceLink = async (
   return change === 'none' || (change === 'touched' && isExplained) ? null : history.faultOf(now);
 };
 
-/** The large files of one attempt. */
+/** Checks the upstream files that one attempt receives. */
 export class DamageCheck {
   private readonly histories: FileHistories;
   private readonly whole = new Set<string>();
@@ -120,7 +120,10 @@ export class DamageCheck {
     this.linked.set(path, { label, history, links, before: await freshStatusAsync(path) });
   }
 
-  /** Resolves to the cause of a failure, or to null. */
+  /**
+   * Checks the hard-linked files after the command has exited. Resolves to a reason to fail the
+   * attempt, or to null.
+   */
   async afterCommand(): Promise<string | null> {
     const causes = await mapConcurrently(this.linked, fileLanes, async ([path, linked]) => {
       const fault = await checkSinceLink(path, linked);
@@ -128,7 +131,7 @@ export class DamageCheck {
         return `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
       return fault === null || fault.kind === 'missing' ? null : `${path} ${fault.text}`;
     });
-    // The files were linked in no fixed order.
+    // Sort to make the message deterministic, because the files were linked in no fixed order.
     return causes.filter((cause) => cause !== null).toSorted()[0] ?? null;
   }
 }

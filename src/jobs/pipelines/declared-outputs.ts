@@ -19,7 +19,10 @@ import { mayStillAppear } from './earlier-files.ts';
 import { jobsOf, type EarlierJob, type ResolvedStep } from './step.ts';
 import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
 
-/** Returns the candidate paths ("places") for each `--makes` declaration. */
+/**
+ * For each `--makes` declaration, returns the paths ("places") where the item's output may be: the
+ * path that was recorded when it ran, and the path that the declaration expands to now.
+ */
 type PlacesOf = (result: AttemptResult, item: string) => string[][];
 
 interface Declared extends Required<
@@ -29,7 +32,7 @@ interface Declared extends Required<
 }
 
 export interface MissingOutput {
-  /** The name of the earlier item. */
+  /** The name of the upstream item. */
   readonly name: string;
   readonly path: string;
   /** The item has ended so recently that this host may not see the path yet. */
@@ -58,7 +61,10 @@ export class UpstreamDeclaredOutputs {
     this.follower = new LedgerFollower(portsOf(job.directory));
   }
 
-  /** Null if the job declares nothing, or this host does not know where its commands have run. */
+  /**
+   * Null if the job has no `--makes` paths, or its working directory cannot be determined on this
+   * host.
+   */
   static async open(job: EarlierJob): Promise<UpstreamDeclaredOutputs | null> {
     const hasDeclared = listNamesSync(job.directory.root)?.includes(
       capabilityMark('declared-paths'),

@@ -1,6 +1,6 @@
 /**
- * Tracks the finished items of one upstream job. Polls are incremental, so each result is read only
- * once.
+ * Tracks the finished items of one upstream job, as input for a pipeline step. Polls are
+ * incremental, so each result is read only once.
  */
 import { MISSING_MS } from '../batch/rules/queue-plan.ts';
 import { yieldIfDue } from '../../host/fs/listing.ts';
@@ -48,7 +48,10 @@ export interface Named {
 export interface UpstreamRow extends Named {
   readonly epoch: string;
   readonly item: string;
-  /** 0 if the command produced no output and therefore has no result record. */
+  /**
+   * The lease token of the attempt, or 0 if the command produced no output and therefore has no
+   * result record.
+   */
   readonly token: number;
   /** Distinguishes items that have the same name. */
   readonly origin: string;
@@ -96,11 +99,14 @@ export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
 
 export class EarlierResults {
   readonly job: EarlierJob;
-  /** As of the last poll. */
+  /** The job's activity as of the last poll. */
   activity: JobActivity | null = null;
   /** True once the job will produce no more results. */
   hasEnded = false;
-  /** The keys that have new results. The caller clears this set. */
+  /**
+   * The keys (item names or origins, according to `keyedBy`) that have new results. The caller
+   * clears this set.
+   */
   readonly news = new Set<string>();
   private readonly keyedBy: 'name' | 'origin';
   private readonly warn: (text: string) => void;
@@ -172,8 +178,8 @@ export class EarlierResults {
     const wasCurrent = this.isCurrent;
     this.isCurrent =
       activity.isCurrent && this.follower.states().every((shard) => shard.selection >= selection);
-    // While this job's selection was not current, its results were not paired with those of other
-    // upstream jobs, so treat them all as new.
+    // The ledger has just caught up with the job's latest selection. Until now, `rowsOf` hid all
+    // results from the caller, so report them all as new.
     if (this.isCurrent && !wasCurrent) for (const key of this.keys) this.news.add(key);
     if (this.isCurrent) await this.readOutputs(isJobActive(activity), signal);
     const after = isJobActive(activity) ? activity : await readActivity(directory);
@@ -333,9 +339,9 @@ export class EarlierResults {
   }
 
   /**
-   * Returns advice for recreating lost results. A rerun does not read records that are in the job's
-   * content index, so it would miss a damaged one. The index is therefore discarded if possible;
-   * otherwise the advice includes `verify --contents`, which discards it.
+   * Returns advice for recreating lost results. A rerun trusts the job's index of stored files
+   * instead of reading the records, so it would miss a damaged record. The index is therefore
+   * discarded if possible; otherwise the advice includes `verify --contents`, which discards it.
    */
   private async adviceForLost(mayWrite: boolean): Promise<string> {
     const { name, directory } = this.job;

@@ -21,7 +21,10 @@ export type NamedJob = Pick<EarlierJob, 'name' | 'directory'>;
 export const isOutdatedText = (name: string, reason: string): string =>
   printable(`${name === THIS_STEP ? name : `the earlier step ${name}`} is outdated: ${reason}`);
 
-/** Null while the job is active, because the current run may bring it up to date. */
+/**
+ * Returns a reader for the job. Null if it has no ledger, or is still active, because the current
+ * run may bring it up to date.
+ */
 export const endedJobIn = async (directory: RealDirectory): Promise<JobReader | null> => {
   const activity = await readActivity(directory);
   return !isJobActive(activity) && activity.job?.hasLedger() === true ? activity.job : null;
@@ -58,8 +61,8 @@ const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
 };
 
 /**
- * Shell functions are not compared, because a script may define the same function differently for
- * each step.
+ * Compares an upstream job's results with the files as they are now. Shell functions are not
+ * compared, because a script may define the same function differently for each step.
  */
 export const earlierFacts = (
   earlier: NamedJob,

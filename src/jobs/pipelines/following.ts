@@ -1,4 +1,4 @@
-/** Polls earlier jobs until they have ended. */
+/** Polls a step's upstream jobs for new results until all of those jobs have ended. */
 import type { EnteredJob, ScanShare } from '../../base/ports/inputs.ts';
 import { type Log, FOR_PEOPLE } from '../../base/ports/log.ts';
 import { RealClock } from '../../host/process/clock.ts';
@@ -7,7 +7,7 @@ import type { EarlierResults } from './earlier-results.ts';
 import type { StepStorage } from './lists.ts';
 import type { ResolvedStep } from './step.ts';
 
-/** The pause between polls grows while nothing is new. */
+/** The bounds of the polling interval, which grows while there are no new results. */
 const POLL_MS = { least: 250, most: 4_000 };
 const POLL_GROWTH = 1.25;
 

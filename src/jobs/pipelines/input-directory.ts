@@ -46,7 +46,7 @@ import { NOT_RUN } from '../../base/records/items/failure-reasons.ts';
 
 const POLL_INTERVAL_MS = 200;
 
-/** An item needs a result whose files are gone. */
+/** Thrown when an item needs an upstream result whose files are gone. */
 class LostInput extends Refusal {
   readonly job: EarlierJob;
   readonly loss: Loss;
@@ -98,7 +98,10 @@ const findRecord = async (
 };
 
 const WATCHED_ITEMS = 10;
-/** On a server, the records of this many results are read, and then their files are written. */
+/**
+ * On a network file system, upstream results are processed in batches of this size: their records
+ * are read concurrently, and then their files are written.
+ */
 const PARTS_PER_BATCH = 128;
 
 export class InputDirectories {
@@ -230,7 +233,10 @@ export class InputDirectories {
     });
   }
 
-  /** Resolves to the item's edited paths. Throws if a declared path is missing. */
+  /**
+   * Checks the upstream item's --makes paths. Resolves to those that were edited, and throws if one
+   * is missing.
+   */
   private async checkDeclared(job: EarlierJob, { item }: References[number]): Promise<string[]> {
     if (item === undefined) return [];
     const declared = await this.declaredIn(job);

@@ -1,4 +1,7 @@
-/** Copies or links the files of earlier results into the directory `{}` of an attempt. */
+/**
+ * Copies or links the files of upstream results into an attempt's input directory, which a step's
+ * command receives as `{}`.
+ */
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { copyInput } from '../../host/fs/input-calls.ts';
@@ -22,7 +25,7 @@ import type { SerialQueue } from '../../base/async/queues.ts';
 import type { ItemLayout } from '../export/item-layout.ts';
 import type { ContentFault } from '../store/damage.ts';
 
-/** The item cannot run, and the others can. */
+/** An error that prevents one item from running, without stopping the job. */
 export class Refusal extends Error {}
 
 type SizedContent = Content & { readonly size: number };
@@ -31,13 +34,16 @@ export interface Destination {
   readonly tree: InputTree;
   readonly damage: DamageCheck;
   readonly cut: CutStreams;
-  /** A large copy occupies a thread for long, and is limited by bandwidth. */
+  /**
+   * Large files are copied one at a time. Each copy ties up a thread for a long time and is limited
+   * by bandwidth, so concurrency would not help.
+   */
   readonly largeCopies: SerialQueue;
   readonly files: string[];
   readonly edited: string[];
 }
 
-/** One earlier result, and its directory in `{}`. */
+/** One upstream result, and the directory that receives its files. */
 export interface Part {
   readonly folder: string;
   readonly job: EarlierJob;
@@ -56,10 +62,13 @@ interface PlannedFile {
   readonly job: EarlierJob;
 }
 
-/** A stored file of the earlier job is missing or damaged. */
+/** Thrown when a stored file of the upstream job is missing or damaged. */
 class BadFile extends Error {}
 
-/** `label` names the file for the user. */
+/**
+ * Creates one file or symbolic link in the input directory. `label` identifies it in error
+ * messages.
+ */
 const putFile = async (
   target: Buffer,
   file: SizedContent,
@@ -82,7 +91,8 @@ const putFile = async (
     refuseIf(await damage.beforeLink(file));
     if (!(await clone(path, target))) {
       const { mode } = await stat(path);
-      // Equal contents are stored once, with the mode of the first.
+      // Identical contents are stored once, with the mode of the first copy. A link shares that
+      // mode, so copy the file if it must be executable and the stored one is not.
       const lacksMode = ((attributes?.mode ?? 0) & ~mode & 0o100) !== 0;
       if (!lacksMode && (await linkReadOnly(path, target, mode)))
         return damage.afterLink(path, label);
@@ -120,7 +130,8 @@ export const putParts = async (
   isOver: () => boolean,
 ): Promise<void> => {
   const { tree } = target;
-  // Each link changes the status that `DamageCheck` records, so equal large files take turns.
+  // Link identical large files one after another. They share one stored file, and each new link
+  // changes its ctime and link count, which `DamageCheck` records.
   const turns = groupBy(
     parts.flatMap((part) => planFiles(part, target)),
     ({ path, file }) => ('path' in file && file.size > SMALL_CONTENT_BYTES_MAX ? file.path : path),

@@ -42,14 +42,20 @@ export type StepItem = FoundInput &
     readonly idWith?: (values: Parameters) => string;
   };
 
-/** The limits of the schema. */
+/**
+ * The limits on an item's column count and name length, so that it fits the schemas of the stored
+ * records.
+ */
 export const PARAMETERS_MAX = 256;
 const NAME_BYTES_MAX = 4000;
 
 /** Makes a name without slashes or a leading dot, so that `*` in a shell finds every directory. */
 const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/^\./, '%2E');
 
-/** The subdirectory for each earlier job. A single job has none. */
+/**
+ * The names of the subdirectories of `{}`, one per upstream job. Empty if there is only one
+ * upstream job, which needs no subdirectory.
+ */
 export const labelsOf = ({ from }: Pick<ResolvedStep, 'from'>): string[] => {
   if (from.length === 1) return [];
   const names = new ExportNames(
@@ -86,7 +92,8 @@ const outputsOf = (match: MatchedResults, labels: readonly string[]): string =>
 
 export const itemOfMatch = (match: MatchedResults, labels: readonly string[]): StepItem => {
   const [{ name, origin }] = match;
-  // Drop `origin`: in this step, the upstream item's input file is just a column value.
+  // Drop each column's `origin`, which ties it to an input file of the upstream job. In this step,
+  // that file's path is just a value.
   const parameters = parametersOf(match).map(({ origin: _, ...column }) => column);
   const outputs = outputsOf(match, labels);
   const idWith = (values: Parameters): string =>

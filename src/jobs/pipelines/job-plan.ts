@@ -34,11 +34,13 @@ import { itemSourcesOf } from './step.ts';
 export interface JobPlan extends ComparedJob {
   /** The job's name in messages. */
   readonly name: string;
-  /** The plans of the earlier steps that are not running. */
+  /** The plans of the upstream steps, except those that are running. */
   readonly earlier: readonly JobPlan[];
   /** Why some earlier steps could not be examined. */
   readonly unreadable: readonly string[];
-  /** Why the next runs may add or remove items. */
+  /**
+   * Set if rerunning this job or its upstream steps may add or remove items, and gives the reason.
+   */
   readonly whyOtherItems: string | undefined;
   /**
    * Results outside the current selection that the next run will select again without rerunning
@@ -55,7 +57,10 @@ export interface JobPlan extends ComparedJob {
 }
 
 export interface PlanOptions extends FactOptions {
-  /** Replaces `inputBytesMax` for an earlier step with this many items. */
+  /**
+   * Given an upstream step's item count, returns how many bytes of its inputs may be read to check
+   * for changes. Overrides `inputBytesMax`.
+   */
   readonly earlierBytesMax?: (items: number) => number;
 }
 
@@ -89,7 +94,10 @@ const addReasons = (
   return visitCurrent(job, add, (item) => facts.predecessors.has(item));
 };
 
-/** Adds the changes that the step will find in the latest runs of the earlier steps. */
+/**
+ * If an upstream step has run again since this step last read it, predicts which of this step's
+ * items will change, and records that in `own.facts`.
+ */
 const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Promise<Unread> => {
   const { job, facts } = own;
   const unread = await unreadLinks(job.directory, record);
@@ -131,7 +139,7 @@ const addUnread = async (own: ComparedJob, name: string, record: StepRecord): Pr
   };
 };
 
-/** The items of an earlier step whose results its next run replaces. */
+/** Finds the items of an upstream step whose results will be replaced by its next run. */
 const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
   const { name, job, facts, whyOtherItems } = plan;
   const items: ReplacedResults['items'] = new Map();

@@ -16,7 +16,10 @@ export interface StepStorage {
   readonly epoch: string;
 }
 
-/** Resolves to the digest. A dry run has no storage, and writes nothing. */
+/**
+ * Stores the list and resolves to its digest. In a dry run, `storage` is null and nothing is
+ * written.
+ */
 export const storeList = async (
   storage: StepStorage | null,
   entries: Iterable<object>,

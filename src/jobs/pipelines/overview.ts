@@ -1,4 +1,4 @@
-/** The earlier steps of a job, as `status`, `why` and `wait` show them. */
+/** Summarizes a job's upstream steps for `status`, `why` and `wait`. */
 import { StoredSubmission } from '../batch/submission.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import type { Status } from '../../base/records/generated/status.ts';
@@ -18,8 +18,8 @@ type From = NonNullable<Status['from']>;
 export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
 
 /**
- * Returns the reasons why the step is incomplete. A new upstream run does not count if this step
- * already has all the results that it calls for.
+ * Returns the reasons why the step is incomplete. An upstream run that this step has not read yet
+ * is ignored if reading it would leave nothing to run.
  */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
   const problems = await readUpstreamProblems(directory);
@@ -44,8 +44,8 @@ export const readEarlierSteps = async (directory: RealDirectory): Promise<From |
   }
   if (steps.length === 0) return null;
   const awaits = steps.some(({ state }) => isJobActive({ kind: state }));
-  // If the step is submitted, it will read the upstream steps again, so report only the missing
-  // ones.
+  // A step that is still submitted to the batch system will read its upstream steps again, so the
+  // only problems worth reporting are upstream jobs that no longer exist.
   const isSubmitted = (await StoredSubmission.open(directory))?.isClosed === false;
   return {
     steps,

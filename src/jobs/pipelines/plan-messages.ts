@@ -90,8 +90,8 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
 };
 
 /**
- * Adds the upstream job's lost results to its plan. They are not otherwise read for a downstream
- * step, but `--touch` needs the stored files, so they affect the advice.
+ * Adds the upstream job's lost results to its plan, which normally omits them. They affect the
+ * advice, because `--touch` cannot keep a result whose stored files are lost.
  */
 const withStoredLosses = async (plan: JobPlan): Promise<JobPlan> => {
   const { job, facts } = plan;
@@ -141,7 +141,10 @@ export const messagesOfPlan = async (plan: JobPlan): Promise<PlanMessage[]> => [
   ...(inStepOrder([plan]).every(({ isComplete }) => isComplete) ? [] : [UNREAD_INPUTS]),
 ];
 
-/** The lines that a step prints before it reads these jobs. */
+/**
+ * Returns the warnings that a step prints about these upstream jobs, such as that their results are
+ * outdated.
+ */
 export const warningsOfEarlierSteps = async (jobs: readonly NamedJob[]): Promise<string[]> => {
   const reader = new PlanReader({
     earlierBytesMax: (items) => (items > COMPARED_BY_RUN_MAX ? 0 : HASHED_BYTES_MAX),

@@ -27,7 +27,7 @@ import { isJobActive, hasUnendedMaster, readActivity, type JobActivity } from '.
 const NAMES_SHOWN = 5;
 const NAME_BYTES_SHOWN = 60;
 const REFUSAL_BYTES_SHOWN = 200;
-/** The limit of the schema. */
+/** The maximum number of problems that the schema of a step's record allows. */
 const PROBLEMS_MAX = 64;
 
 export const problem = (kind: Problem['kind'], text: string): Problem => ({
@@ -48,8 +48,8 @@ export const isUnfinished = (problems: readonly Problem[]): boolean =>
   problems.some(({ kind }) => kind === 'unfinished');
 
 /**
- * Removes duplicates, which arise if two earlier steps both read one job. Problems of unfinished work
- * come first.
+ * Removes duplicates, which arise if two upstream steps both read the same job. Problems of kind
+ * `unfinished` are sorted first.
  */
 export const distinctProblems = (problems: readonly Problem[]): Problem[] =>
   [...new Map(problems.map((each) => [each.text, each])).values()]

@@ -67,7 +67,7 @@ export class Product {
     return this.rows?.length ?? 1;
   }
 
-  /** Throws E_USAGE. */
+  /** Returns the items that one upstream result or group expands to. Throws E_USAGE. */
   itemsOf(base: StepItem): StepItem[] {
     const items = this.rows?.map((row, at) => this.combine(base, row, at)) ?? [base];
     checkSharedNames(

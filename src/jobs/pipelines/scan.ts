@@ -62,8 +62,8 @@ export async function* scanStep(context: ScanContext, sources: Sources): AsyncGe
   const scan = new StepScan(context, sources);
   const findings = step.from.length === 0 ? NO_FINDINGS : yield* scan.entries(isBlocked);
   if (findings === null) return;
-  // If a `--with` input is unavailable, record one missing item without columns, which blocks every
-  // group in downstream steps.
+  // If a `--with` input is unavailable, record a dummy missing item. It has no columns, so it could
+  // belong to any --group-by group, and downstream steps treat all their groups as incomplete.
   const missing = isBlocked ? [{ name: 'all', parameters: [] }] : findings.missing;
   if (isRoot) sources.onProblems(await conclude(context, versions, { ...findings, missing }));
   if (step.from.length === 0 && !isBlocked) yield* sources.own();

@@ -86,7 +86,7 @@ interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectorie
   readonly prepared: Map<string, PreparedShared>;
   /** The step's own input values, cached because they are read only once. */
   rows?: readonly ScanEntry[];
-  /** As of the last scan. */
+  /** The upstream problems and `--with` versions that the last scan found. */
   problems?: readonly Problem[];
   versions?: SharedVersions | null;
 }

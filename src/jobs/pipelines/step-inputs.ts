@@ -203,7 +203,8 @@ export class StepScan {
         ? 'nothing is gathered'
         : `${plural(names.length, 'group')} (${namesText(names)}) cannot run`;
     if (names.length > 0) this.problems.push(problem('failed', `${what} without --allow-failed`));
-    // Even if there are no groups, downstream steps must still see that items are missing.
+    // No group is blocked, for example because there are none. Report the missing items themselves,
+    // so that downstream steps still see them.
     else this.missing = lacking;
     return groups.filter((group) => !isBlocked(group));
   }

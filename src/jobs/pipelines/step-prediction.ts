@@ -21,7 +21,7 @@ import { columnsMentionedIn, type UsesColumn } from './used-columns.ts';
 export interface Prediction extends Matching {
   /** The current column values of the items whose results remain valid. */
   readonly values: ReadonlyMap<string, Parameters>;
-  /** The earlier steps have all their results. */
+  /** True if the upstream steps have no failed, unfinished or missing results. */
   readonly isComplete: boolean;
 }
 
@@ -38,7 +38,8 @@ const usedColumnsOf = async (job: JobReader): Promise<UsesColumn> => {
       : [locateProgram(name, exactEnvironment()['PATH']).file ?? []].flat()),
   ]);
   const functions = programs.map(({ name }) => functionDefinition(name, exactEnvironment()) ?? '');
-  // Options can refer to a column only through a placeholder.
+  // In flockstep's own options (before `--`), only placeholders can refer to a column, so the rest
+  // is not searched.
   const [options = '', ...command] = line.split(' -- ');
   return columnsMentionedIn(
     [...(options.match(/\{[^{}]*\}/g) ?? []), ...command, ...functions],

@@ -32,7 +32,7 @@ import { realPathOf } from '../../host/fs/paths.ts';
 export type Grouping = Omit<StepRecord, 'from' | 'with' | 'tables' | 'end'>;
 
 export interface StepOptions extends Grouping {
-  /** The directories as they were typed. */
+  /** The `--from` directories, as the user typed them. */
   readonly from: readonly string[];
   readonly shared?: readonly Pick<Shared, 'name' | 'given'>[];
 }
@@ -43,7 +43,7 @@ export interface EarlierJob {
   readonly output: string;
 }
 
-/** One `--with`. */
+/** The file, directory or job specified by one `--with` option. */
 export interface Shared {
   readonly name: string;
   /** `given` is the path as the user typed it, and `path` is its absolute form. */
@@ -63,13 +63,16 @@ export interface ResolvedStep extends Grouping {
   readonly shared: readonly Shared[];
 }
 
-/** The jobs of `--from`, and then those of `--with`. */
+/** All upstream jobs: those given with `--from`, followed by those given with `--with`. */
 export const jobsOf = ({ from, shared }: ResolvedStep): EarlierJob[] => [
   ...from,
   ...shared.flatMap(({ job }) => job ?? []),
 ];
 
-/** The jobs of `--from` alone. */
+/**
+ * The upstream jobs given with `--from`. The record's `from` list also contains the `--with` jobs,
+ * at its end.
+ */
 export const itemSourcesOf = (record: StepRecord | null): Link[] => {
   const { from = [], with: shared = [] } = record ?? {};
   return from.slice(0, from.length - shared.filter(({ isJob }) => isJob).length);
@@ -85,7 +88,10 @@ const POLL_INTERVAL_MS = 100;
 export const goneError = (name: string, what = 'was removed or renamed'): FlockstepError =>
   new FlockstepError('E_EARLIER_GONE', `the earlier step ${name} ${what}`);
 
-/** The step record of the open submission, if there is one, and otherwise that of the last run. */
+/**
+ * Reads the record of what the step depends on. It comes from `flockstep submit` while the job is
+ * submitted, and otherwise from the last run.
+ */
 export const readCurrentStep = async (directory: RealDirectory): Promise<StepRecord | null> => {
   if (!mayBeStep(directory)) return null;
   const submission = await StoredSubmission.open(directory);

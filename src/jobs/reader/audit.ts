@@ -97,11 +97,13 @@ export interface Audit {
   readonly items: number;
   /** The number of entries in the coverage log. Present if the job is an exploration. */
   readonly coverage?: number;
-  /** Present if the job is an exploration. */
+  /**
+   * The inputs and reports that the coverage log refers to. Present if the job is an exploration.
+   */
   readonly kept?: KeptFiles;
   /** Whether the item is in the last run's selection. Absent if the job no longer has a ledger. */
   readonly isSelected?: (item: string) => boolean;
-  /** Null if the output directory was not checked. */
+  /** The number of results. Null if the output directory was not checked. */
   readonly results: number | null;
   readonly findings: readonly (ResultFinding & { readonly root: 'dir' | 'output' })[];
 }
@@ -117,7 +119,10 @@ export const auditDirectory = (sources: AuditSources): Audit => {
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 };
 
-/** Like `auditDirectory`, with overlapping requests to a file server. */
+/**
+ * Like `auditDirectory`, but prefetches files concurrently, which is faster on a network file
+ * system.
+ */
 export const auditWithPrefetch = async (sources: AuditSources): Promise<Audit> => {
   const steps = auditSteps(sources);
   for (let step = steps.next(); ; step = steps.next()) {
@@ -217,7 +222,7 @@ const proofFailuresOf = ({
   return failedProofs === 0 ? {} : { failedProofs };
 };
 
-/** Evidence must name the members of its view. */
+/** Checks that each stored lock proof lists the members of its view. */
 const evidenceMemberFindings = (
   records: EvidenceAudit['records'],
   views: ReadonlyMap<number, View>,
@@ -228,7 +233,7 @@ const evidenceMemberFindings = (
     if (stated === undefined)
       return [{ path, text: `belongs to view ${view}, which cannot be read` }];
     const ranks = new Set(stated.members.map(({ rank }) => rank));
-    // A failed proof may have heard from only some members.
+    // A failed proof may list only the members that responded.
     const isWhole = !clean || members.length === ranks.size;
     return isWhole && members.every(({ rank }) => ranks.has(rank))
       ? []
@@ -237,7 +242,10 @@ const evidenceMemberFindings = (
 
 type Shards = readonly ShardState[];
 
-/** Whether the item's previous result may still be published, as it is until a rerun finishes. */
+/**
+ * Whether `results/` may still hold the item's previous result, which stays there until a rerun
+ * finishes.
+ */
 const mayShowLastResult = ({ phase, retains }: ItemState): boolean =>
   retains === true || phase === 'pending' || phase === 'leased' || phase === 'committing';
 
@@ -380,13 +388,16 @@ const existenceIn = (output: Pick<Output, 'listFresh'>): Expected['exists'] => {
   };
 };
 
-/** Null unless the path is that of a result. */
+/** Returns the item key from the path of a result record. Null for any other path. */
 const itemOfRecord = (path: string): string | null => {
   const item = /\/([0-9a-f]{64})\.json$/.exec(path)?.[1];
   return item !== undefined && path === outputLayout.result(item) ? item : null;
 };
 
-/** Visits the paths in each folder, or the folder's own path if it is no directory. */
+/**
+ * Calls `visit` for every entry of each subdirectory. A path that turns out not to be a directory
+ * is itself passed to `visit`.
+ */
 function* visitFolders(
   ahead: ReadAhead,
   subdirectories: readonly string[],
@@ -407,8 +418,8 @@ function* visitFolders(
 }
 
 /**
- * Checks each published result against the ledger, and that each done item's result is published.
- * `kept` are the contents that the coverage log names.
+ * Checks each published result against the ledger, and checks that each done item's result is
+ * published. `kept` lists the digests of the files that an exploration's coverage log refers to.
  */
 function* resultsOf(
   output: Output,

@@ -14,7 +14,7 @@ import type { RealDirectory } from '../../host/fs/directory.ts';
 import { lastSelection } from '../../runner/ledger/selection/selections.ts';
 import { mayBeStep } from './step-record.ts';
 
-/** By the item's key. */
+/** Maps each item's key to its updated column values. */
 export type CorrectedValues = ReadonlyMap<string, Parameters>;
 
 interface JobStore {

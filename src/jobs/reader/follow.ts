@@ -50,7 +50,7 @@ export class JobFollower {
   private latestAtMs: number;
   private stage: keyof typeof POLL_MS;
   private overview: SeenOverview | null = null;
-  /** When root wrote `overview`, as far as is known. */
+  /** The estimated time at which the root master wrote `overview`. */
   private overviewAtMs: number;
   private root: PeerRegister | null = null;
   private polledAtMs = Number.NEGATIVE_INFINITY;
@@ -96,8 +96,8 @@ export class JobFollower {
   }
 
   /**
-   * Whether a master is stopped on this host, or silent for less than its TTL and not known to be
-   * gone.
+   * Whether a silent master may still resume. That is so if its process is suspended on this host,
+   * or if it has been silent for less than --member-ttl and is not known to have exited.
    */
   private mayContinue(): boolean {
     const { phase, view, masters } = this.latest;
@@ -210,8 +210,8 @@ export class JobFollower {
   }
 
   /**
-   * Returns the states of a group's members. They are first published before the overview, so if
-   * the first read in a view finds none, there is no need to poll again.
+   * Returns what each member of a group is doing. These states are first published before the
+   * overview, so if the first read in a view finds none, there is no need to poll again.
    */
   private memberStates(isSameView: boolean): MemberStates | null {
     const { memberStates = null } = this.latest;

@@ -28,7 +28,10 @@ import {
 } from '../../runner/steering/register-watch.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
 
-/** With heartbeats at least this frequent, the reader waits for the next one. */
+/**
+ * With a heartbeat interval up to this long, waiting for the next heartbeat is quick, so the reader
+ * does that instead of trusting the overview's age.
+ */
 const FREQUENT_BEAT_MS = 500;
 /** How long an overview may be overdue and still count as recent. */
 const OVERDUE_MS = 2_000;
@@ -83,7 +86,7 @@ export const NO_REGISTER: MemberLiveness = { alive: false, lifecycle: null, sile
 export interface ViewLiveness {
   /** The index is the rank. */
   readonly members: readonly MemberLiveness[];
-  /** Null unless root is alive and has written one. */
+  /** Null unless the root master is alive and has written an overview. */
   readonly overview: Overview | null;
   /** Age of the overview; 0 if unknown. */
   readonly ageMs: number;

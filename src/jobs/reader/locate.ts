@@ -40,7 +40,7 @@ export interface NamedDirs {
    * overrides them.
    */
   readonly inherited?: readonly ('dir' | 'output')[];
-  /** Called if the directories are not quite what the user asked for. */
+  /** Called with a warning if a directory is ignored or cannot be accessed. */
   readonly warn?: (text: string) => void;
 }
 
@@ -118,7 +118,7 @@ const locateAt = (typed: string): JobDirs | null => {
   return isCoordination(path) ? locateFromDir(typed) : null;
 };
 
-/** Where the coordination directory of an output directory is, or was. */
+/** The path of an output directory's coordination directory, whether or not it still exists. */
 export const coordinationOf = (output: string): string =>
   linkedAt(output, 'output') ?? resolve(output, WITHIN_OUTPUT);
 
@@ -214,7 +214,10 @@ const withoutConflictingVariables = (typed: string, named: NamedDirs): NamedDirs
   };
 };
 
-/** The flags in `named` override the operand `typed`. Throws E_DIRECTORY without a job. */
+/**
+ * Finds the job's directories. The flags in `named` override the operand `typed`. Throws
+ * E_DIRECTORY if there is no job.
+ */
 export const locateJob = (typed: string | undefined, named: NamedDirs = {}): JobDirs => {
   if (typed === undefined) return fromFlags(typed, named);
   const flags = withoutConflictingVariables(typed, named);

@@ -1,4 +1,7 @@
-/** Reads the states that the programs in a group publish (coordinator/group/state-file.ts). */
+/**
+ * Reads the state files in which a group's members publish what their programs are doing
+ * (coordinator/group/state-file.ts).
+ */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { isMemberState, type MemberState } from '../../base/records/generated/member-state.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -7,7 +10,7 @@ import { parseStateFileName } from '../../base/records/member-state.ts';
 import { parseJson } from '../../base/strings/json.ts';
 import type { JobReader } from './open.ts';
 
-/** By the members' ids. A state is null if its file cannot be read. */
+/** Maps each member's ID to its state, or to null if its file cannot be read. */
 export type MemberStates = ReadonlyMap<string, MemberState | null>;
 
 export class MemberStateReader {

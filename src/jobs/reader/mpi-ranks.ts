@@ -12,8 +12,9 @@ const recordOf = (directory: SharedDirectory, master: number): MpiRanks | null =
 };
 
 /**
- * Empty unless flockstep.mpi has used the directory. The count comes from master 0, because an
- * earlier launch with more masters may have left extra records.
+ * Returns one record per master, or none unless flockstep.mpi has used the directory. The number of
+ * masters is taken from master 0's record, because an earlier launch with more masters may have
+ * left extra records.
  */
 export const readRanks = (directory: SharedDirectory): MpiRanks[] => {
   const length = recordOf(directory, 0)?.masters ?? 0;

@@ -43,9 +43,9 @@ class Search {
   }
 
   /**
-   * Returns the queries that exactly name an item that is not done, and adds all items with those
-   * names. `hasFiles` means that the job has input files, which are identified by path and so may
-   * share a name.
+   * Handles the queries that are the exact name of an unfinished or failed item: adds all items
+   * with those names, and returns the names. `hasFiles` means that the job has input files, which
+   * are identified by path and so may share a name.
    */
   async addNamed(queries: readonly string[], hasFiles: boolean): Promise<ReadonlySet<string>> {
     const wanted = new Set<unknown>(queries);
@@ -67,7 +67,8 @@ class Search {
       const { items } = shard;
       this.#addAll(shard, maybeMentioning(items, texts), test);
       await this.#addDone(shard, texts, test);
-      // Format 1 stored no completion records, so a done item may be known only by its key.
+      // In storage format 1, the ledger has no completion records (the summaries of finished
+      // attempts), so a done item may be known only by its key.
       for (const prefix of queries.filter(isIdPrefix)) {
         const start = Number.parseInt(prefix.slice(0, 4), 16);
         const done = items.doneWhere((entry) => items.done.keyStart(entry) >>> 16 === start);
@@ -97,7 +98,8 @@ class Search {
   }
 
   /**
-   * Searches the completion records, which are the only place where a done item's name is stored.
+   * Adds the matching done items. The ledger stores a done item's name only in its completion
+   * record, so those records are searched.
    */
   async #addDone(shard: ShardState, texts: readonly string[], test: Test): Promise<void> {
     if (shard.items.done.count === 0) return;

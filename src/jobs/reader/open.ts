@@ -44,7 +44,10 @@ import type { OutagePort } from '../../base/ports/outages.ts';
 
 export interface JobLedger extends LeaseSurvey {
   readonly shards: number;
-  /** The job began without items, so its runs need not have written to any shard. */
+  /**
+   * True if the job was started without items, in which case its ledger shards may never have been
+   * written.
+   */
   readonly isDeferred: boolean;
 }
 
@@ -93,7 +96,10 @@ export const portsOf = (directory: RealDirectory): JobPorts => ({
   clockLeadMs: () => clockLeadMs(directory),
 });
 
-/** Reads the whole ledger of an epoch, which need not be the latest, unless its `states` are given. */
+/**
+ * Reads the whole ledger of any epoch, not necessarily the latest. If `states` is given, those
+ * shard states are used instead of being read again.
+ */
 export const readJobLedger = async (
   ports: LedgerPorts,
   epoch: string,

@@ -52,7 +52,10 @@ const evidenceOf = (directory: RealDirectory, epoch: string): Dated<Evidence>[] 
     return { record, at: writtenAt(directory, path) };
   });
 
-/** Also true for a retired job, because views are never removed. */
+/**
+ * Whether the job with this epoch has used this coordination directory. This works for retired jobs
+ * too, because views are never removed.
+ */
 export const hasViewsOf = (directory: RealDirectory, epoch: string): boolean =>
   numbered(directory, epoch, layout.views, VIEW).length > 0;
 
@@ -70,7 +73,7 @@ export const recordsOf = (
   ),
 });
 
-/** A record with the modification time of its file; null if unknown. */
+/** A record with the modification time of its file. `at` is null if that time is unknown. */
 export interface Dated<T> {
   readonly record: T;
   readonly at: number | null;

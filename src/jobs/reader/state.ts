@@ -31,13 +31,16 @@ export type ObservedMaster = View['members'][number] &
   MemberLiveness & {
     /** Number of items that it has leased. */
     readonly held: number;
-    /** Its row in the overview; null unless root is alive. */
+    /** This master's entry in the overview; null unless the root master is alive. */
     readonly activity: Overview['members'][number] | null;
   };
 
 export interface JobProgress {
   readonly items: LedgerCounts;
-  /** Items that ended in the last minute or less; null if no master is counting. */
+  /**
+   * How many items finished recently, in a window of up to one minute. Null if no live master
+   * reports this.
+   */
   readonly recent: Overview['recent'] | null;
   /** Present if the job is an exploration. */
   readonly campaign?: Campaign;
@@ -116,15 +119,19 @@ export const stateFromOverview = (
   };
 };
 
-/** If root left with every item done, the ledger has not changed since, and its totals are final. */
+/**
+ * Returns the totals from the root master's register if it exited with every item done. No master
+ * has changed the ledger since then, so they are final.
+ */
 const finalTotals = (root: Frame | null): LedgerCounts | null => {
   const totals = root?.lifecycle === 'left' ? root.work?.totals : undefined;
   return totals === undefined || openCount(totals) + totals.failed > 0 ? null : totals;
 };
 
 /**
- * An exploration with no unfinished items may still be waiting for its fuzzers, or have kept inputs
- * that are not items yet. It is done only if its masters agreed that it is.
+ * An exploration may have more to do even if all its items are finished: it may be waiting for its
+ * fuzzers, or have new corpus inputs that are not items yet. It is done only if its masters agreed
+ * to finish.
  */
 const isUnfinishedExploration = (job: JobReader, root: Frame | null): boolean =>
   root !== null && (root.lifecycle !== 'left' || root.stop !== null) && job.explores();
@@ -198,7 +205,8 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
   if (overview !== null && !isDiagnosis)
     return stateFromOverview(overview, liveness, { view, proof, abort, absent: absent() });
   const { paused, lastOnItems } = await job.requests();
-  // `add` changes the ledger without a master.
+  // The root master's totals may be stale, because `flockstep add` can change the ledger while no
+  // master is running.
   const mayHaveChanged = job.hasAdditions() || lastOnItems > (root?.steering?.applied ?? 0);
   const totals = isDiagnosis || mayHaveChanged ? null : finalTotals(root);
   const ledger = totals === null && job.hasLedger() ? await job.ledger() : null;

@@ -1,6 +1,7 @@
 /**
- * Reads and writes step records, which list the jobs that a pipeline step reads. Once the step has
- * read them completely, its record also has an `end`, with the state and any problems that it
+ * Reads and writes step records, which list the upstream jobs of a pipeline step. Records are
+ * numbered, and the highest number is current. Once the step has read all upstream results, it
+ * stores a record with an `end` field, which holds the state of those jobs and any problems that it
  * found.
  */
 import { realpathSync } from 'node:fs';
@@ -39,8 +40,8 @@ export const readStepIn = async (
 };
 
 /**
- * A record without an `end` is stored only if it is the first, so that a late master cannot hide a
- * record that has one.
+ * Stores a step record. A record without `end` can only be number 1, so that a master that starts
+ * late cannot supersede a record that has `end`.
  */
 export const storeStep = async (
   directory: RealDirectory,
@@ -62,7 +63,10 @@ export const storeStep = async (
   }
 };
 
-/** Resolves to the record that was stored first, by this master or by another. */
+/**
+ * Stores the record unless another master has already stored one. Resolves to whichever was stored
+ * first.
+ */
 export const storeFirstStep = async (
   directory: RealDirectory,
   recordsPath: string,
@@ -88,13 +92,19 @@ export const readStep = async (directory: RealDirectory): Promise<StepRecord | n
   return readStepIn(directory, layout.step(view.epoch, selection));
 };
 
-/** Both arguments must be existing coordination directories. */
+/**
+ * Returns the absolute and relative paths by which the job in `own` refers to the job in `other`.
+ * Both must be existing coordination directories.
+ */
 export const linkBetween = (own: string, other: string): Omit<Link, 'name'> => {
   const path = realpathSync(other);
   return { path, relative: relative(realpathSync(own), path) };
 };
 
-/** Tries the relative path first, so that a pipeline can be copied, moved or mounted elsewhere. */
+/**
+ * Opens the linked job's coordination directory, or returns null if it is gone. Tries the relative
+ * path first, so that a pipeline can be copied, moved or mounted elsewhere.
+ */
 export const followLink = (own: RealDirectory, link: Omit<Link, 'name'>): RealDirectory | null => {
   const dir = [resolve(realpathSync(own.root), link.relative), link.path].find(isCoordination);
   return dir === undefined ? null : openCoordinationForReading(realpathSync(dir));

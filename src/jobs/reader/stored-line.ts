@@ -10,7 +10,10 @@ import { highestNumber } from '../../base/records/segment.ts';
 import type { JobReader } from './open.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** Linux allows 6 MiB of arguments, and quoting adds to them. */
+/**
+ * The size limit for a stored command line. Linux allows up to 6 MiB of arguments, and quoting
+ * makes them longer.
+ */
 const BYTES_MAX = 64 * 2 ** 20;
 
 /**

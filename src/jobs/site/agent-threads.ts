@@ -34,13 +34,13 @@ export interface AgentSite {
   readonly limit: TaskLimit | null;
 }
 
-/** If the result is below Node's default pool size, the default is used instead. */
+/** Returns the desired pool size. If it is below Node's default, the default is used instead. */
 export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): number => {
   const onServer = Math.max(THREADS_FOR_SYNCS, threadsAmong(localSize ?? 1));
   const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
   if (limit === null) return wanted;
-  // Members that start together cannot count each other's threads yet, so they divide a quarter of
-  // the limit among themselves.
+  // Members that start together cannot see each other's threads yet, so each takes only its share
+  // of a quarter of the host's thread limit.
   const share = limit.max / 4 / (localSize ?? (size > 1 ? size : MEMBERS_ASSUMED));
   // Reserve half of the limit for members that may join later.
   const spare = limit.free - limit.max / 2;
@@ -72,7 +72,7 @@ export const agentPoolVariables = (
   );
 };
 
-/** Throws E_LIMIT. */
+/** Throws E_LIMIT if the limit on processes and threads leaves no room for an agent. */
 export const requireRoomForAgent = (limit: TaskLimit | null): void => {
   if (limit === null || limit.free >= TASKS_OF_AGENT) return;
   const text = `${taskLimitText(limit)}, but a member needs ${TASKS_OF_AGENT}`;

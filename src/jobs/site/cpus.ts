@@ -82,7 +82,8 @@ const pbsCpus = (
   if (threads === null) return processes ?? parseCount(environment['PBS_NUM_PPN']);
   // Return the total for the host, because its masters divide that number among themselves.
   if (launched.kind === 'task') return threads * (launched.placement.localSize ?? 1);
-  // The job script is task 1. pbsdsh starts a further task for each process.
+  // PBS_TASKNUM is 1 in the job script, which may use all of the host's allocated CPUs. A task
+  // started by pbsdsh gets only one process's share.
   const isScript = Number(environment['PBS_TASKNUM'] ?? 1) === 1;
   return isScript ? threads * (processes ?? 1) : threads;
 };
@@ -137,7 +138,8 @@ export const allocatedCpus = (
   host: string,
   read: ReadFile = textOrEmpty,
 ): number | null => {
-  // HTCondor comes first, because its slots may lie within a job of another batch system.
+  // HTCondor is checked first, because an HTCondor slot may itself run inside another batch
+  // system's job.
   const ofSlot = condorSlot(environment, 'Cpus', read);
   if (ofSlot !== null) return ofSlot;
   if (environment['SLURM_JOB_ID'] !== undefined) return slurmCpus(environment, launched);

@@ -31,8 +31,9 @@ interface Launcher {
    */
   readonly hosts?: string;
   /**
-   * MPI launchers use the batch system to start one daemon on each node, so a batch system's task
-   * need not be the MPI task. All other launchers describe the task itself and must agree.
+   * Marks a batch system's own launcher. Its rank may legitimately differ from the MPI rank,
+   * because MPI launchers use it to start one daemon per node. All other launchers describe this
+   * task itself, so they must agree with each other.
    */
   readonly isBatchSystem?: true;
   /**
@@ -83,7 +84,7 @@ export const LAUNCHERS: readonly Launcher[] = [
     name: 'PMI',
     rank: 'PMI_RANK',
     size: ['PMI_SIZE'],
-    // Intel MPI and MPICH; HPE's PALS.
+    // The first is set by Intel MPI and MPICH, and the second by HPE's PALS.
     local: ['MPI_LOCALNRANKS', 'PMI_LOCAL_SIZE'],
     run: [['PMI_JOBID'], ['PALS_APID'], ...BATCH_JOBS],
   },
@@ -91,7 +92,7 @@ export const LAUNCHERS: readonly Launcher[] = [
     name: 'MVAPICH2',
     rank: 'PMI_ID',
     size: ['MPIRUN_NPROCS'],
-    // Slurm's plugin for MVAPICH2 sets the size but not this rank.
+    // Require both, because Slurm's MVAPICH2 plugin sets MPIRUN_NPROCS without PMI_ID.
     when: ['PMI_ID', 'MPIRUN_NPROCS'],
     // MPIRUN_ID is only a process id, so the batch job's id is added where there is one.
     run: [['SLURM_JOB_ID', 'MPIRUN_ID'], ['PBS_JOBID', 'MPIRUN_ID'], ['MPIRUN_ID']],
@@ -149,8 +150,8 @@ const TORCHRUN = {
 } satisfies Launcher;
 
 /**
- * Variables that name a batch job or an array, for tasks that are started one by one. `when` must
- * be set too.
+ * Variables that identify a batch job or job array. They provide the run id for tasks that were not
+ * started by a launcher. If `when` is given, that variable must be set too.
  */
 const JOBS: readonly { readonly run: string; readonly when?: string }[] = [
   { run: 'SLURM_ARRAY_JOB_ID' },
@@ -220,7 +221,10 @@ const runOf = (environment: Environment, lists: Launcher['run']): string | null 
   return null;
 };
 
-/** PBS writes an element of an array as 123[4].server: the array itself is 123[].server. */
+/**
+ * Derives a run id from the enclosing batch job. A PBS array element such as 123[4].server is
+ * mapped to its array, 123[].server, so that all elements share the id.
+ */
 const batchRun = (environment: Environment): string | null => {
   for (const { run, when = run } of JOBS) {
     const [value] = valuesOf(environment, [run, when]) ?? [];
@@ -298,7 +302,10 @@ export const isSlurmStep = (environment: Environment): boolean => {
   return /^[0-9]+$/.test(id) && Number(id) < SLURM_STEP_IDS;
 };
 
-/** Parses Slurm's "2(x3),1": the tasks on each node of the step, in the order of SLURM_NODEID. */
+/**
+ * Returns the number of the Slurm step's tasks on this node. SLURM_STEP_TASKS_PER_NODE lists the
+ * counts in SLURM_NODEID order: "2(x3),1" means two tasks on each of three nodes, then one.
+ */
 export const tasksOnNode = (environment: Environment): number => {
   const groups = (environment['SLURM_STEP_TASKS_PER_NODE'] ?? '').split(',');
   let before = 0;
@@ -402,7 +409,10 @@ export const isLaunchNamed = (environment: Environment, task: Placement): boolea
   return launcher.name !== 'LSF' && runOf(environment, ownNames) !== null;
 };
 
-/** Also true for an inconsistent environment, so that the inconsistency gets reported. */
+/**
+ * Whether a launcher started this process as one of several tasks. Also true for an inconsistent
+ * environment, so that the inconsistency gets reported.
+ */
 export const isOneOfSeveral = (launched: Launched): boolean =>
   launched.kind === 'task' ? launched.placement.size > 1 : launched.kind === 'refused';
 

@@ -16,13 +16,13 @@ export interface PlannedProcesses {
 }
 
 export interface ProcessLimits {
-  /** Infinity: no limit. */
+  /** The limit on open files, or Infinity if there is none. */
   readonly files: number;
   /** The number of additional processes and threads that this user may start. */
   readonly processes: number;
 }
 
-/** Files that a master has open at once while it copies inputs; measured. */
+/** The measured number of files that a master has open at once while it copies inputs. */
 const FILES_OF_MASTER = 96;
 /**
  * Files that the worker host (the child process that starts commands) has open, excluding the

@@ -1,10 +1,16 @@
-/** The thread pool of a command that reads a job. More threads help only to wait for a file server. */
+/**
+ * Decides whether a command that reads a job, such as `status`, needs a larger thread pool. Extra
+ * threads help only on a network file system, where they let requests overlap.
+ */
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { staysOnLocalMounts } from '../../host/fs/mount/mount.ts';
 
 const READERS = /^(?:status|results|why|wait|report|logs|verify|gc|cancel|leases)$/;
 
-/** The pool is sized before the options are parsed, so any argument may be the job's path. */
+/**
+ * Whether the command may read a job on a network file system. The pool is sized before the options
+ * are parsed, so every argument is treated as a possible path to the job.
+ */
 export const readsFromServer = ([command = '', ...words]: readonly string[]): boolean => {
   if (!READERS.test(command)) return false;
   const [dir = '.', output = '.'] = ['DIR', 'OUTPUT'].map(

@@ -24,8 +24,8 @@ import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
 /**
- * A job with fewer results than this gets no index, because reading its records is faster than
- * listing their directories.
+ * Entries are written only in full lines, so a job with fewer results than this gets no index.
+ * Reading its records is faster than listing their directories anyway.
  */
 export const ENTRIES_PER_LINE = 256;
 
@@ -42,7 +42,10 @@ export interface IndexFiles {
 interface Entry {
   readonly key: string;
   readonly paths: readonly string[];
-  /** The record's `cutLimitOf` value. */
+  /**
+   * The size limit at which the attempt's output was truncated, or Infinity if it was not
+   * (cut-output.ts).
+   */
   readonly cutLimit: number;
 }
 

@@ -17,8 +17,8 @@ type Kind = 'files' | 'replaced';
 export type Freed = Readonly<Record<Kind, ShortKeys>>;
 
 /**
- * The part of a freed output that `results` still needs: the last line as displayed, and the
- * untruncated line if it contains fields.
+ * The part of a freed output that `results` still needs: the last line as displayed and, if it is a
+ * JSON object, the untruncated line.
  */
 export type RetainedLine = readonly [shown: string, object: string | null];
 

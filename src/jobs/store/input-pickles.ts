@@ -13,11 +13,12 @@ export const ARRAY_PREFIX = 'flockstep-array:';
 
 /**
  * Matches a reference from one pickle to another file: an initializer or a shared array. A function
- * is stored as a dictionary in pickle protocol 4, with an `initializer` entry.
+ * is pickled as a dictionary with an `initializer` entry. The bytes after that key are the protocol
+ * 4 opcodes that introduce a 32-character string.
  */
 const REFERENCE = new RegExp(`(initializer\x94\x8c |${ARRAY_PREFIX})([0-9a-f]{32})`, 'g');
 const CHUNK_BYTES = 1024 * 1024;
-/** Chunks overlap by more than the length of a reference. */
+/** Chunks overlap by more than the length of a reference, so that none is missed at a boundary. */
 const OVERLAP_BYTES = 64;
 
 type Role = 'function' | 'arguments' | 'initializer' | 'shared array';

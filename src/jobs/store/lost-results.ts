@@ -18,8 +18,8 @@ import { withResultSlot } from '../../host/fs/sync-slots.ts';
 
 export const LOST_RECORD: Loss = { state: 'lost', reason: 'its record is missing or damaged' };
 /**
- * Such a result is shown as freed while its item is not current, and as lost once a run selects the
- * item again.
+ * A result that `gc --replaced` has removed. It is shown as freed while its item is not current,
+ * and as lost once a run selects the item again.
  */
 export const REMOVED_AS_REPLACED: Loss = { state: 'lost', reason: 'gc --replaced has removed it' };
 export const FREED: Loss = { state: 'freed', reason: 'gc --files has removed its files' };
@@ -48,7 +48,8 @@ export class Losses {
   /** `record` is null if it could not be read. Returns null if nothing is missing. */
   checkRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
     if (record === null) return LOST_RECORD;
-    // A file may have been stored since its directory was listed.
+    // Check an unlisted file directly, because it may have been stored after its directory was
+    // listed.
     const missing = storedContentsOf(record, this.output.root, fields).find(
       ({ path }) => !this.isListed(path) && !this.exists(path),
     );
@@ -57,7 +58,10 @@ export class Losses {
     return this.explain(record, `${missing.label} is ${problem}`);
   }
 
-  /** Fetches from a server the listings that `checkRecord` would block for. */
+  /**
+   * On a network file system, fetches the directory listings that `checkRecord` needs in advance,
+   * so that it does not block on them.
+   */
   async prefetch(record: Result | null, fields?: OutcomeFields | null): Promise<void> {
     const prefetcher = this.output.prefetcher();
     if (record === null || prefetcher === null) return;

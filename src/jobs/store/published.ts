@@ -71,6 +71,6 @@ export async function* readAllResults(
   }
 }
 
-/** The newest result of each item. */
+/** The newest result of each item in the table files that `--results table` writes. */
 export const latestInTables = (output: TableFiles, epoch: string): Map<string, TabledResult> =>
   latestOf(readTables(output, epoch), (found) => found);

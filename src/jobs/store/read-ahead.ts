@@ -1,4 +1,7 @@
-/** Lets code that reads one record after another wait for a file server only once for each batch. */
+/**
+ * Prefetches files and directory listings concurrently, in batches. Code that reads records one at
+ * a time then waits for the file server once per batch instead of once per file.
+ */
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { batchesOf } from '../../base/records/collections.ts';
@@ -7,7 +10,7 @@ type Directory = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'prefetcher'>
 
 export const FOLDERS_PER_BATCH = 64;
 export const FILES_PER_BATCH = 256;
-/** A file beyond these limits is read when it is needed. */
+/** Size limits for prefetching. Files that exceed them are read on demand instead. */
 const BATCH_BYTES_MAX = 32 * 1024 * 1024;
 const FILE_BYTES_MAX = 256 * 1024;
 
@@ -20,7 +23,10 @@ export class ReadAhead {
     this.directory = directory;
   }
 
-  /** Replaces the previous batch. `pathOf` returns null for a value that needs no file. */
+  /**
+   * Prefetches a batch of files, discarding the previous batch. `pathOf` returns a value's file
+   * path, or null to skip that value.
+   */
   async load<T>(values: Iterable<T>, pathOf: (value: T) => string | null): Promise<void> {
     const prefetcher = this.directory.prefetcher?.() ?? null;
     if (prefetcher === null) return;
@@ -44,7 +50,10 @@ export class ReadAhead {
     });
   }
 
-  /** The paths in these folders, in order and in batches. The wanted files of each batch are loaded. */
+  /**
+   * Yields the paths in these directories, in order and in batches. Before each batch is yielded,
+   * the files in it that satisfy `isWanted` are prefetched.
+   */
   async *pathsIn(
     folders: readonly string[],
     isWanted: (path: string) => boolean,
@@ -63,14 +72,14 @@ export class ReadAhead {
       for (const name of this.listFresh(folder) ?? []) yield `${folder}/${name}`;
   }
 
-  /** Like a file, a loaded listing is returned only once. */
+  /** A prefetched listing is used only once, so a retry gets a fresh one from the server. */
   listFresh(folder: string): string[] | null {
     const names = this.listings.get(folder);
     this.listings.delete(folder);
     return names ?? this.directory.listFresh(folder);
   }
 
-  /** A loaded file is returned only once, so a caller that tries again reaches the server. */
+  /** A prefetched file is used only once, so a retry gets fresh data from the server. */
   readFresh(path: string, maxBytes: number): Uint8Array | null {
     const bytes = this.files.get(path);
     this.files.delete(path);

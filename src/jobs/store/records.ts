@@ -73,7 +73,7 @@ export class ResultRecords {
     return latestOf(found, ({ result }) => result).get(item) ?? null;
   }
 
-  /** Like `of`, but does not block while a server sends the record's file. */
+  /** Like `of`, but reads a record file asynchronously if it is on a network file system. */
   async read(row: Row): Promise<Result | null> {
     if (row.path === null || row.path.endsWith('.jsonl')) return this.of(row);
     const path = this.#output.hostPath(row.path);
@@ -82,7 +82,7 @@ export class ResultRecords {
     return parseResultOrNull(await readWholeFile(path, RESULT_BYTES_MAX));
   }
 
-  /** Fetches the files that `of` is about to read. */
+  /** Prefetches the record files for these rows, so that `of` need not wait for the file server. */
   async prefetchRows(rows: readonly Row[]): Promise<void> {
     const lanes = this.#output.prefetcher?.()?.lanes;
     if (lanes === undefined) return;
@@ -95,7 +95,9 @@ export class ResultRecords {
     await this.ahead.load(paths, (path) => path);
   }
 
-  /** Fetches the files that `ofEnded` is about to read for the items that need their record. */
+  /**
+   * Prefetches the record files that `ofEnded` will read, for the items that satisfy `needsRecord`.
+   */
   prefetch(items: readonly EndedItem[], needsRecord: (ended: EndedItem) => boolean): Promise<void> {
     return this.ahead.load(items, (ended) => {
       const { status, state } = ended;
@@ -118,8 +120,8 @@ export class ResultRecords {
     const found =
       held ?? (isThorough ? this.ofAttempt(ended, status) : this.#published(ended, status));
     if (found !== null) return found;
-    // The ledger does not record whether a failed command that printed nothing created files, so
-    // assume that it has no record.
+    // A failed command that printed nothing has a record only if it created files. The ledger does
+    // not show whether it did, so assume that there is no record.
     const bytes = (ending?.result.stdout.bytes ?? 0) + (ending?.result.stderr.bytes ?? 0);
     return status === 'failed' && bytes === 0 ? null : 'unseen';
   }

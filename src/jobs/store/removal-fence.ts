@@ -35,8 +35,8 @@ export const endRemoval = async (
   // Clear the NFS client's negative cache entry for the bin.
   existsNow(output.hostPath(bin));
   for (const untilMs = clock.now() + VISIBILITY_TIMEOUT_MS; clock.now() < untilMs;) {
-    // When an open file is unlinked, NFS renames it to a hidden `.nfs*` name, which only a
-    // different client can remove.
+    // Remove any hidden `.nfs*` files. An NFS client leaves one when it unlinks a file that it
+    // still has open, and until that file is closed, only other clients can remove it.
     for (const name of output.listFresh(bin) ?? [])
       if (name.startsWith('.')) await output.remove(`${bin}/${name}`).catch(ignoreFailure);
     await output.remove(`${bin}/${IN_BIN.file}`);

@@ -31,8 +31,8 @@ const TOKEN_DIGITS_MAX = 16;
 const PAGE_LINES = 4096;
 
 /**
- * The numbers that the index stores for each line. `previous` is the number of the previous line in
- * the same hash bucket, plus 1.
+ * The numbers that the index stores for each line. Lines in the same hash bucket form a linked
+ * list: `previous` is the index of the previous line plus 1, or 0 if there is none.
  */
 const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
 const FIELDS = Object.keys(FIELD).length;
@@ -108,7 +108,7 @@ interface Table {
   readonly path: string;
   readonly number: number;
   indexedBytes: number;
-  /** The offset of the lines that the last update has added. */
+  /** The byte offset at which the last synchronous update started to index new lines. */
   newFrom: number;
   window: { readonly offset: number; readonly bytes: Buffer };
 }
@@ -132,7 +132,7 @@ export class TableIndex {
   readonly #directory: string;
   readonly #tables: Table[] = [];
   readonly #pages: Uint32Array[] = [];
-  /** The last line of each bucket, plus 1. */
+  /** For each hash bucket, the index of its most recent line plus 1, or 0 if it is empty. */
   readonly #buckets = new Uint32Array(BUCKETS);
   #lines = 0;
   #isExpired = true;
@@ -165,7 +165,8 @@ export class TableIndex {
   async updateWith(reader: PartReader): Promise<void> {
     if (!this.#isExpired) return;
     this.#list();
-    // Without a table the update ends at once, so that concurrent callers do not each list again.
+    // Skip the await if there are no tables. The update then completes synchronously, so concurrent
+    // callers do not each list the directory again.
     if (!this.isEmpty)
       await forEachConcurrently(this.#tables, SCANS_AT_ONCE, (table) =>
         this.#scanWith(reader, table),
@@ -226,7 +227,11 @@ export class TableIndex {
       this.#addAll(table, part);
   }
 
-  /** Decodes a window of whole lines at a time, because each search of a buffer is a native call. */
+  /**
+   * Indexes the complete lines in `part`. Many lines are decoded into one string at a time, which
+   * is faster than searching the Buffer for each field, because every Buffer search is a native
+   * call.
+   */
   #addAll(table: Table, part: Buffer): void {
     const last = part.lastIndexOf('\n');
     for (let from = 0; from <= last;) {

@@ -30,7 +30,8 @@ export class TableReader implements PartReader {
   async line({ path, offset, bytes }: TableLine): Promise<Buffer> {
     const start = offset % BLOCK_BYTES;
     const block = await this.#block(path, offset - start);
-    // The line is long, or was appended after the block was read.
+    // Read the line separately if it extends past the cached block, because it is long or was
+    // appended after the block was read.
     if (start + bytes > block.length) return this.part(path, offset, bytes);
     return block.subarray(start, start + bytes);
   }

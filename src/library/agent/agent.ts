@@ -59,12 +59,12 @@ import type { OutagePort } from '../../base/ports/outages.ts';
 
 export interface AgentWorld {
   readonly clock: Clock;
-  /** Outages do not count towards the time limit of an item. */
+  /** Tracks file server outages, so that they do not count towards an item's time limit. */
   readonly outages?: OutagePort;
   /** The version and pid are reported in `hello`. */
   readonly version: string;
   readonly pid: number;
-  /** Limit on open claims plus held items. */
+  /** The maximum number of items that the client may hold or be waiting for at once. */
   readonly workers: number;
   readonly send: (message: AgentMessage) => void;
   readonly writeFile: WriteFile;
@@ -78,7 +78,10 @@ export interface AgentWorld {
    * process cannot be observed.
    */
   readonly processUse?: (pid: number | undefined) => ProcessUse | null;
-  /** Opens the ports and runs the master. Rejects only if the master could not start. */
+  /**
+   * Sets up access to the job's files and locks, and runs the master. Rejects only if the master
+   * could not start.
+   */
   readonly run: (pool: WorkerPool, control: MasterControl) => Promise<MasterOutcome>;
   /** The first stop signal aborts `leave`, and the second aborts `now`. */
   readonly leave: AbortSignal;
@@ -94,8 +97,8 @@ const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
 /** How long an exiting agent waits for its files to be removed. */
 const CLOSE_MS = 1_000;
 /**
- * The wait is longer after a clean exit, because the directory is known to work, and a leftover
- * state file would make the group appear interrupted.
+ * Replaces CLOSE_MS after a clean exit. A longer wait is worthwhile then: the file system is known
+ * to work, and a leftover state file would make the group appear interrupted.
  */
 const CLEAN_CLOSE_MS = 5_000;
 /** Limits concurrent `publish` requests, because each may hold a file open. */
@@ -166,7 +169,7 @@ export class Agent {
   private readonly openRequests = new OpenRequests();
   private readonly withPublishSlot = limitTo(PUBLISHES_AT_ONCE);
   private calls: Calls | null = null;
-  /** Resolves when the next view's `Calls` is available. */
+  /** Resolves when the remote call interface (`Calls`) of the next view is available. */
   private nextCalls = deferred();
   private state: 'new' | 'greeted' | 'running' | 'ended' = 'new';
   private line = 0;
@@ -256,8 +259,8 @@ export class Agent {
       return;
     }
     if (this.state !== 'running') refuseUsage(`${request.type} is not allowed before join`);
-    // Group operations are excluded because Group tracks their activity itself. For example, an
-    // abandoned receive does not count as activity.
+    // Record that the program is active, for idle detection. Group operations are excluded because
+    // `Group` decides which of them count as activity. For example, an abandoned receive does not.
     if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
       case 'claim':
@@ -340,8 +343,9 @@ export class Agent {
   }
 
   /**
-   * If the job is not open yet, leave regardless of `outlivesSignals`: the program is still blocked
-   * in `join`, so it has no work to continue.
+   * Handles the first stop signal: leaves, or only stops claiming items if the client set
+   * `outlivesSignals`. That option is ignored until the job is open, because the program is still
+   * blocked in `join` and has no work to continue.
    */
   private onFirstSignal(reason: unknown): void {
     if (this.hello?.outlivesSignals !== true || this.calls === null)
@@ -359,8 +363,8 @@ export class Agent {
   }
 
   /**
-   * Never leaves while a lock is held. The holder may only appear idle, for example while a
-   * subprocess does its work.
+   * Leaves once all members are idle and this member holds no lock. A lock holder may appear idle
+   * while it is still working, for example through a subprocess.
    */
   private async leaveWhenIdle({ idle, locks }: Group, reason: unknown): Promise<void> {
     do await idle.awaitAll();
@@ -473,9 +477,9 @@ export class Agent {
 
   /**
    * Receives up to `count` messages. All but the last are sent to the client directly, and the last
-   * is returned as the answer. A packed value, which may be stored in a file, always ends the
-   * batch. Any further files then stay in the inbox, which removes them if the client never
-   * requests them.
+   * is returned as the answer. A message with a `packed` value ends the batch early, because such a
+   * value may be stored in a file. Later messages stay in the inbox, which deletes their files if
+   * the client never requests them.
    */
   private async receiveMessages(
     group: Group,

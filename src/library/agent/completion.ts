@@ -1,4 +1,7 @@
-/** Turns the outcome that a client reports into the result of a command, with all of its output. */
+/**
+ * Converts the outcome that an agent's client program reports for an item into a `CommandResult`,
+ * as if a command had run. The output is stored in full.
+ */
 import type { CommandResult, OutputSpool, StreamDigest } from '../../base/ports/workers.ts';
 import { contentDigest } from '../../base/records/content.ts';
 import { boundedText, errnoOf, messageOf } from '../../base/errors/errors.ts';

@@ -1,4 +1,7 @@
-/** Detects a program that asked for a group of a fixed size, and joined one that was already complete. */
+/**
+ * Builds the warning for a program that asked for a group of a fixed size, but joined a running
+ * group that already had that many members.
+ */
 import type { AgentMessage, AgentMessageOf } from '../../coordinator/wire/messages.ts';
 import type { MasterOptions } from '../../runner/master/options.ts';
 

@@ -85,6 +85,7 @@ export class OpenRequests {
   }
 
   /**
+   * Returns the counters that limit requests of this type, or null if there is no limit.
    * Collectives are not limited, because rejecting one would leave the members disagreeing about
    * which collective comes next.
    */

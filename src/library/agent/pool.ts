@@ -1,10 +1,11 @@
 /**
- * The worker pool of an agent. Each "worker" is a claim by the client program, which processes the
- * item and reports the outcome.
+ * The worker pool of an agent. It runs no commands. Instead, the agent's client program requests
+ * items, processes them and reports the outcomes. Each request for one item is a claim, which the
+ * pool presents to the master as a ready worker. A claim is open until it gets its item.
  *
- * Each claim gets one item. An item is revoked when it times out or the job is stopped with `now`.
- * An attempt to complete an item that the client does not hold, or no longer holds, is rejected and
- * has no effect. The client may keep working on a revoked item.
+ * An item is revoked when it times out or the job is stopped with `now`. An attempt to complete an
+ * item that the client does not hold, or no longer holds, is rejected and has no effect. The client
+ * may keep working on a revoked item.
  *
  * A claim for a `map` operation accepts only the items of that map, and a plain claim accepts only
  * items that belong to no map. A ready worker is not tied to a particular claim until it is
@@ -160,7 +161,10 @@ export class ClientPool implements WorkerPool {
     void this.revokeAfter(held, ABANDONED_MS, ABANDONED, { failed: ABANDONED });
   }
 
-  /** Releases every item that is assigned from now on. Returns whether the client holds items. */
+  /**
+   * Marks the client as disconnected, so that any item assigned later is released immediately.
+   * Returns whether the client still holds items.
+   */
   disconnect(): boolean {
     this.gone = true;
     return this.held.size > 0;

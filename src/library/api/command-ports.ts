@@ -75,9 +75,9 @@ const dependencyPorts = (
   };
   return {
     versions: setup === undefined ? port : { ...port, setUp },
-    // Omit programs that come from the setup. The setup may finish before or after the job records
-    // this version of the command (its revision), so those programs are recorded only with each
-    // attempt.
+    // List the programs to record with this version of the command, omitting those that `--setup`
+    // provides. The setup may not have finished when the version is recorded, so its programs are
+    // recorded only with each attempt.
     programs: async () => (await readCurrentPrograms(port)).filter((each) => !isFromSetup(each)),
     onSetUp: (environment) => {
       changed = environment;

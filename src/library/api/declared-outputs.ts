@@ -35,7 +35,10 @@ const protectedPathsOf = (
   ];
 };
 
-/** Undefined without `--makes`. */
+/**
+ * Creates the handler for the output paths declared with `--makes`. Returns undefined if the option
+ * was not given.
+ */
 export const createDeclaredOutputs = (
   host: StepHostOptions,
   options: MasterOptions,

@@ -46,7 +46,7 @@ export const masterOptionsOf = ({
   ...(options.workdir !== undefined && { here: process.cwd() }),
   ...withoutUndefined<MasterOptions>(options),
   command: options.command,
-  // A program in JavaScript may pass null.
+  // Apply the default for null too, which a JavaScript caller may pass.
   outputBytesMax: options.outputBytesMax ?? MASTER_DEFAULTS.outputBytesMax,
 });
 
@@ -74,7 +74,7 @@ const wrapUserCallback =
     }
   };
 
-/** By default the master is never asked to stop, and its events are dropped. */
+/** Fills in the defaults: stop signals that never fire, and an event handler that does nothing. */
 export const controlOf = (control: GivenControl): MasterControl => {
   const never = new AbortController().signal;
   const { onEvent, onCounters, onRan } = control;

@@ -247,9 +247,9 @@ export const fileCorpusOptions = async (
 };
 
 /**
- * Opens the inputs and results once per incarnation. A master becomes a new incarnation, with a new
- * ID, each time it rejoins. Pipes can be read only once, so they are skipped after the first
- * incarnation that opens the inputs.
+ * Creates the ports that open a job's inputs and results, and that generate a new master ID
+ * (incarnation) each time the master rejoins. The inputs are reopened after a rejoin. Pipes can be
+ * read only once, so they are skipped if the inputs were already opened under an earlier ID.
  */
 const corpusPorts = (
   options: Omit<CorpusOptions, 'epoch'>,
@@ -265,7 +265,8 @@ const corpusPorts = (
       wasOpened = true;
       const catalog = sourceCatalog(ports, { epoch, incarnation });
       const index = new ContentIndex(ports.directory, epoch);
-      // Ignore failures: if the index lacks an entry, the next check reads the record instead.
+      // Add each published result to the index that is used to detect lost output. Failures are
+      // harmless: if an entry is missing, the next check reads the result's record instead.
       const onPublished = (_: string, result: Result): void =>
         void index.note(result, options.output).catch(ignoreFailure);
       return new RealCorpus({
@@ -287,8 +288,9 @@ const corpusPorts = (
 };
 
 /**
- * Locates the journals and outboxes of remote calls. `journals` is a local directory for the
- * journals, or null to store them in the coordination directory.
+ * Locates the durable logs of remote calls: the callee's journal and the caller's outbox.
+ * `journals` is a local directory for the journals, or null to store them in the coordination
+ * directory.
  */
 const callFiles = (directory: RealDirectory, journals: string | null) => {
   const journal = (epoch: string, endpoint: string): JournalFiles =>
@@ -339,8 +341,8 @@ export const openJobPorts = async (
 };
 
 /**
- * Opens the ports of a master whose items a program takes from `pool`. Content digests are always
- * computed for these items.
+ * Opens the ports of a master that hands its items to a program through `pool`, instead of running
+ * commands. Content digests are always computed for these items.
  */
 export const openPorts = async (
   host: HostOptions,
@@ -349,7 +351,8 @@ export const openPorts = async (
   pool: WorkerPool,
 ): Promise<MasterPorts> => {
   const opened = await openJobPorts(host, options, { ...corpus, needsDigest: true });
-  // A program's own pool cannot be started again, so its master ends instead of rejoining.
+  // Omit `nextIncarnation`, so that a dropped master exits instead of rejoining. Rejoining would
+  // restart the pool, which is not possible for a pool supplied by a program.
   const { nextIncarnation: _, ...ports } = opened;
   return { ...ports, workers: () => pool };
 };

@@ -102,7 +102,7 @@ const specOf = (options: JoinOptions<unknown>): JobSpec => {
 const readMainProgram = (): MainProgram => {
   const path = process.argv[1] ?? '';
   if (!isAbsolute(path)) return { words: process.argv.slice(1), source: null };
-  // Node lets a user omit the extension.
+  // Resolve the path as Node does, because the user may have omitted the file extension.
   const read = callForeign(() => readFileSync(createRequire(path).resolve(path), 'utf8'));
   return { words: process.argv.slice(2), source: read.value ?? null };
 };
@@ -118,8 +118,8 @@ class ProcessChannel implements AgentChannel {
       // Use a separate process group, so that Ctrl-C reaches only the program. The agent exits when
       // the program does.
       detached: true,
-      // Set the thread pool size here. The agent would be too late to set it if Node preloads a
-      // module, as it does under Yarn.
+      // Set the thread pool size here. The agent cannot always set it itself: if Node preloads a
+      // module, as it does under Yarn, the pool starts before the agent's code runs.
       env: { ...exactEnvironment(), ...agentPoolVariables(words, limit) },
       stdio: 'pipe',
       stderrCharactersMax: STDERR_CHARACTERS_MAX,

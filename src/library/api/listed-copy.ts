@@ -24,7 +24,8 @@ export interface ListedCopy {
   readonly stored: StoredJob | null;
   readonly selector: Selector;
   /**
-   * The shards of the copy, with their positions reset to the last transaction that exists on disk.
+   * The shards of the copy. Their transaction numbers are reset to those of the stored ledger,
+   * because the copy's own transactions do not exist on disk.
    */
   readonly storedStates: readonly ShardState[];
   readonly corpus: RealCorpus;

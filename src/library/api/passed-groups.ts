@@ -51,8 +51,9 @@ const wrapsParallel = async (word: string): Promise<boolean> => {
 };
 
 /**
- * Pass the job's coordination directory as `dir` if the command line is a stored one, whose paths
- * may be relative to another working directory.
+ * Decides whether `:::` is expanded or passed to the command, and returns any warnings. For a
+ * stored command line, pass the job's coordination directory as `dir`, because the line's paths may
+ * be relative to another working directory.
  */
 export const resolveValueGroups = async (
   parsed: Parsed,

@@ -23,8 +23,9 @@ import { mayHaveChanges } from '../../runner/plan/plan.ts';
 import { reasonsText } from '../../runner/plan/reasons.ts';
 
 /**
- * Readers update the content index only for jobs at least this large, and only if they own the job.
- * For smaller jobs, the index is not worth the extra files.
+ * The content index lists the stored output files, which speeds up the search for lost results. A
+ * reader updates it only if the job has at least this many done items and belongs to the current
+ * user. For smaller jobs, the index is not worth the extra files.
  */
 const INDEXED_ITEMS_MIN = 20_000;
 
@@ -77,8 +78,9 @@ export const listingWithPlan = (listing: ResultListing, plan: JobPlan): ResultLi
     leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
     returning.add(returnsTo);
   }
-  // A waiting item is listed with its old result, unless an intermediate version of the input has
-  // overwritten that result's output.
+  // While an edited input waits to run again, its old result is normally still listed. Mark that
+  // result as superseded if a run on an intermediate version of the input has overwritten its
+  // output.
   const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
   for (const [item, state] of listing.parts.retained ?? [])
     if (state === AWAITS_NEW_CONTENT && !predecessors.has(item) && facts.losses.has(item))

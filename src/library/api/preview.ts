@@ -1,7 +1,8 @@
 /**
  * Predicts what a run would do, without writing anything. If the output directory holds a job,
- * every input is selected in a copy of the ledger; otherwise the inputs are only counted.
- * A large file that the job has never hashed is read only if its digest matters.
+ * every input is selected in an in-memory copy of the ledger; otherwise the inputs are only
+ * counted. To save time, a large file that the job has never hashed is read only if the prediction
+ * depends on its digest.
  */
 import { resolve } from 'node:path';
 import { doubtsIn } from '../../runner/changes/rules/doubts.ts';
@@ -109,8 +110,8 @@ export interface RunPreview extends Preview {
     readonly failures: number;
     readonly doubts: Doubts;
     /**
-     * The first few inputs of this command line, and (`paths`) what past attempts recorded about
-     * the paths in the command.
+     * The placeholder values of the first few inputs. The next field, `paths`, holds what past
+     * attempts recorded about the paths in the command.
      */
     readonly listed: readonly ListedValues[];
     readonly paths: JobPaths;
@@ -147,9 +148,11 @@ export const findStoredJob = async (root: string, log: Log): Promise<StoredJob |
 };
 
 /**
- * Selects all inputs in the copy of the ledger. Each item records the number of the last selection
- * that included it; `oldest` is the lowest of these, or -1 if any input is new. The previous states
- * of finished items that would run again are added to `reopened`.
+ * Selects all inputs in the copy of the ledger. For each finished item that would run again, adds
+ * its previous state to `reopened`.
+ *
+ * Each item records the number of the last selection that included it. The returned `oldest` is the
+ * lowest such number among the inputs, or -1 if any input is new.
  */
 const selectInputs = async (
   corpus: InputPort,

@@ -28,7 +28,7 @@ const onExit = (status: number): void => {
   for (const listener of listeners) listener(failure, status);
 };
 
-/** Returns a function that removes the listener. */
+/** Registers a listener for the program's exit, and returns a function that removes it. */
 export const onProgramExit = (listener: Listener): (() => void) => {
   if (listeners.size === 0) process.on('uncaughtExceptionMonitor', onUncaught).on('exit', onExit);
   listeners.add(listener);

@@ -1,4 +1,7 @@
-/** Resolves the names of `--only` against the items of a command line, before anything is changed. */
+/**
+ * Finds the items that the names given to `--only` refer to. This happens before the job is
+ * modified.
+ */
 import { hash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { silentLog } from '../../base/ports/log.ts';

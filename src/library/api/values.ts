@@ -59,7 +59,8 @@ export const openCheckedValues = async (
     if (!notice.isPassed) log.warn(DESPITE_QUIET, notice.text);
     else if (areNew) common.remark(notice.text);
   };
-  // Only a master that may become the root checks the values, because only the root reads them.
+  // Skip the check on masters that were given a rank other than 0, because only the root master
+  // reads the values.
   const checks = (options.rank ?? 0) === 0;
   if (!hasResults) {
     const onValues = shellSyntaxWarner(

@@ -1,6 +1,6 @@
 /**
- * The client API of one cluster member. The coordination itself runs in an agent, behind an
- * `AgentChannel`.
+ * Defines `Cluster`, the API through which a program acts as a member of a group. The coordination
+ * itself runs in an agent, with which this class communicates over an `AgentChannel`.
  */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
@@ -65,8 +65,8 @@ export interface MemberOptions<P = Procedures> {
 /** How a member has ended. */
 export interface ClusterEnd {
   /**
-   * It is 0 if the job has no item left, 1 if items have failed, and 75 if some items have not finished
-   * yet. If the member has failed, it is the exit code of `error`.
+   * 0 if the job has no items left, 1 if items have failed, and 75 if some items have not finished
+   * yet. If the member has failed, this is the exit code of `error`.
    */
   readonly exitCode: number;
   /** Why the member failed or was interrupted, or null. */
@@ -159,7 +159,10 @@ export class Cluster<P = any> {
   private readonly ending = deferred<ClusterEnd>();
   private readonly gone = deferred();
   private isSignalled = false;
-  /** Settles when a stop signal or the member's end has ended all claims. */
+  /**
+   * Settles when this member can claim no more items, because a stop signal has arrived or the
+   * member has ended.
+   */
   private readonly claimsEnded = deferred<Pick<ClusterEnd, 'error'>>();
 
   private constructor(channel: AgentChannel, files: ItemFiles, options: MemberOptions) {
@@ -325,8 +328,9 @@ export class Cluster<P = any> {
     fn: (value: T, index: number) => R,
     options: MapOptions = {},
   ): Promise<Awaited<R>[]> {
-    // A map's identity depends on the maps that ran before it. A member that joins or resumes
-    // during `iterate` skips earlier rounds, so it would compute a different identity.
+    // Stored results are looked up by a map's identity, which depends on the maps that ran before
+    // it. A member that joins or resumes during `iterate` skips earlier rounds, so it would compute
+    // a different identity from the others.
     if (this.iterations.isRunning) refuseUsage('map: cannot be called during iterate');
     return this.maps.run(values, fn, options);
   }
@@ -525,8 +529,8 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Returns a communicator for point-to-point messages, with the current members and their ranks. In a
-   * step of `iterate`, it has those of the round.
+   * Returns a communicator for point-to-point messages, with the current members and their ranks.
+   * Inside a step of `iterate`, it uses the members and ranks of that round.
    */
   communicator(): Communicator {
     const { round } = this.iterations;
@@ -582,8 +586,9 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Lets `await using` end the member with its block. The items that the member still holds fail an
-   * attempt. The member does not count as finished unless the block has called `leave`.
+   * Supports `await using`, which ends the member when the block exits. Each item that the member
+   * still holds counts as a failed attempt. The member does not count as finished unless the block
+   * has called `leave`.
    */
   async [Symbol.asyncDispose](): Promise<void> {
     this.abandon('its member was disposed of while it held the item');

@@ -56,8 +56,7 @@ const unwrapData = (data: unknown): unknown => {
 
 /**
  * Sends and receives messages between two members (docs/reference/groups.md#messages). Its ranks
- * are
- * fixed when `Cluster.communicator` creates it, and never change.
+ * are fixed when `Cluster.communicator` creates it, and never change.
  *
  * @example
  * const world = cluster.communicator();

@@ -56,8 +56,9 @@ export const toPayloadFields = ({ json, packed }: LineValue): Share =>
   ({ payload: json, packed }) as Share;
 
 /**
- * Extracts all members' values from the agent's answer. A file that this member wrote is replaced
- * by its entry in `sent`, so that `Transfer` can read it from memory.
+ * Extracts all members' values from the agent's answer. Where a value refers to a file that this
+ * member wrote, substitutes the original from `sent`, so that it can be read from memory instead of
+ * from disk.
  */
 const valuesOf = (
   { payloads, packed }: AgentMessageOf<'exchanged'>,
@@ -94,8 +95,9 @@ export class GroupClient {
   /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
   private lastTurn: Promise<void> | null = null;
   /**
-   * The latest view in which the program was notified of a membership change. `collectives` counts
-   * only notifications through a collective, and `ranks` counts those through any operation.
+   * The latest view in which the program was notified of a membership change, through a failed
+   * operation or a recovery. `ranks` is updated when any operation fails for that reason, and
+   * `collectives` only when a collective does.
    */
   private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
@@ -109,7 +111,10 @@ export class GroupClient {
     void this.sendInOrder({ send: () => this.lines.send({ type: 'leave', finished }) });
   }
 
-  /** Resolves to the values by rank. The agent leaves out those that this member does not need. */
+  /**
+   * Runs a collective, and resolves to the members' values by rank. The agent omits the values that
+   * this member does not need.
+   */
   async exchange(collective: Collective, options: WaitOptions): Promise<unknown[]> {
     const answer = await this.round(collective, options);
     return this.read(answer.values, answer.receipt);

@@ -22,7 +22,7 @@ import type { LineValue, Transfer } from '../../coordinator/wire/values/transfer
 import { markHandled } from './round-communicator.ts';
 import { isError } from '../../base/errors/is-error.ts';
 
-/** This member's place in one round of `Cluster.iterate`. */
+/** This member's rank and the group's size in one round of `Cluster.iterate`. */
 export interface RoundPlace {
   /** This member's rank in the round. */
   readonly rank: number;
@@ -111,7 +111,10 @@ const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown):
   return Object.assign(made, { rank, host });
 };
 
-/** Limits that the request schema imposes on `firstParts`. */
+/**
+ * Limits that the request schema imposes on `firstParts`, which lists a digest for each field of
+ * the initial state.
+ */
 const FIRST_PARTS_MAX = 64;
 const FIELD_NAME = /^[ -~]{0,54}$/;
 
@@ -132,9 +135,10 @@ const sha256Of = ({ packed }: LineValue): string | undefined =>
 type UsedValues = NonNullable<AgentRequestOf<'iterate'>['used']>;
 
 /**
- * The variables that a function captures cannot be inspected, so `iterate` compares their likely
- * sources: the program's arguments and its main file. The step's own source is excluded from the
- * main file, because `compareCode` controls whether it is compared.
+ * Hashes the program's arguments and main file, so that a resumed `iterate` can warn if they have
+ * changed. They are a proxy for the variables that the step captures, which cannot be inspected.
+ * The step's own source is excluded from the main file, because `compareCode` controls whether it
+ * is compared.
  */
 const describeMainProgram = ({ words, source }: MainProgram, step: string): UsedValues => {
   const ofArguments = {
@@ -154,7 +158,10 @@ export class IterationClient {
   private readonly transfer: Transfer;
   private readonly history: MapHistory;
   private readonly channel: AgentChannel;
-  /** The state that this member's last step returned. `Transfer` can read it from memory once. */
+  /**
+   * The state that this member's last step returned and wrote for the others. Retaining it lets
+   * `readState` take it from memory instead of from its file.
+   */
   private shared: LineValue | null = null;
 
   constructor(group: GroupClient, transfer: Transfer, history: MapHistory, channel: AgentChannel) {

@@ -188,7 +188,9 @@ export class Lines {
       this.failFastText = message.text;
     if (message.type === 'ended') {
       this.cause = errorOfEnd(message);
-      // The agent refuses the open requests just before it sends `ended`.
+      // The agent refuses all open requests just before it sends `ended`. So if the previous
+      // message was a refusal with the same error code, the program has already received this
+      // error.
       this.hasReportedEnd = this.refusedCode === this.cause?.code;
     }
     this.refusedCode = message.type === 'refused' ? message.code : null;

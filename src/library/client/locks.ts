@@ -79,7 +79,8 @@ export class LockClient {
     options.signal?.throwIfAborted();
     const site = new CallSite();
     if (this.loss !== null) throw site.locate(this.loss);
-    // A task can outlive the block that started it.
+    // Ignore blocks that have finished, because an async task can outlive the block that started
+    // it.
     const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isRunning }) => isRunning);
     const inside = enclosing.filter((outer) => this.running.has(outer)).map(({ id }) => id);
     const answer = this.lines.begin({ type: 'lock', name, inside }, options, site);

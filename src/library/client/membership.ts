@@ -17,8 +17,9 @@ export class ObservedMembership {
   private viewOfMembers: number | null = null;
 
   /**
-   * The view on which the program is relying. Reading the rank counts only if the program has never
-   * read the size or members, because ranks do not change when members join.
+   * The view in which the program last read `size` or `members`. If it has read neither, the view
+   * in which it last read `rank`, or else the current view. `rank` has lower priority because
+   * reading it does not reveal that new members have joined.
    */
   get seenView(): number {
     return this.viewOfMembers ?? this.viewOfRank ?? this.current.view;

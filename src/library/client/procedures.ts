@@ -78,9 +78,9 @@ export interface JournalProcedure<
 }
 
 /**
- * A procedure that changes something outside flockstep exactly once. Its effect, which is JSON, is
- * stored first. After a crash, the next member with this rank applies the effect on its first call,
- * unless `isApplied` finds the call's mark.
+ * A procedure that changes something outside flockstep exactly once. Its effect, a JSON description
+ * of the change, is stored before it is applied. After a crash, the next member with this rank
+ * applies the effect on its first call, unless `isApplied` finds the call's mark (its unique id).
  */
 export interface MarkedProcedure<Arguments = object, Result = unknown, Effect = unknown> {
   /** The effect class (docs/reference/calls.md#effect-classes). */

@@ -48,7 +48,10 @@ const optionOf = (name: FlagName, spelling?: string): Option => {
   return option.argParser((word, before?: readonly string[]) => [...(before ?? []), word]);
 };
 
-/** An alias stores its values under the flag's own name. */
+/**
+ * Returns the Commander options for a flag and its alias, if it has one. Both store their values
+ * under the flag's main name.
+ */
 const spellingsOf = (name: FlagName): Option[] => {
   const { alias }: FlagSpec = FLAGS[name];
   if (alias === undefined) return [optionOf(name)];

@@ -55,8 +55,8 @@ interface FlagOptions {
   /** `run --masters N` does not forward the flag to its masters: it handles or computes the value. */
   readonly notForwarded?: true;
   /**
-   * The flag is not read from the environment, except by commands that redefine it in their
-   * `meanings`.
+   * The flag is not read from the environment. The exception is a subcommand that gives the flag
+   * its own meaning, in `CommandSpec.meanings`.
    */
   readonly notFromEnvironment?: true;
   /** `agent` refuses the flag, because an agent runs no commands and prints no report. */
@@ -774,7 +774,7 @@ const JOB_FLAG_GROUPS: readonly FlagGroup[] = [
   group('output', 'Output', OUTPUT),
 ];
 
-/** Excludes --touch, which only `run` accepts. */
+/** The flags shared by the commands that run a job. Excludes --touch, which only `run` accepts. */
 export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }) => flags).filter(
   (name) => name !== 'touch',
 );

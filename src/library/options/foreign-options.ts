@@ -36,8 +36,8 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
 ];
 
 /**
- * `typed` may include a value, as in `--mem=4G` or `-c4`. Returns null if there is no suggestion
- * for this command.
+ * Returns a hint for the unknown option `typed`, which may include a value, as in `--mem=4G` or
+ * `-c4`. Returns null if there is no suggestion for this command.
  */
 export const hintForOption = (
   typed: string,

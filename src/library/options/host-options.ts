@@ -49,8 +49,8 @@ export interface HostOptions {
   /** An item that leaves more files in `{out}` fails. It may be up to a million. Default: 100 000. */
   readonly maxOutFiles?: number;
   /**
-   * The time limit for each child process that tests the lock on this host. Default: the outage timeout,
-   * or 5 s without one.
+   * The time limit for each child process that tests the lock on this host. Default: the outage
+   * timeout, or 5 s if there is no outage timeout.
    */
   readonly probeTimeoutMs?: number;
   /** Where the master logs. Default: `silentLog`. */
@@ -73,8 +73,9 @@ export interface HostOptions {
     /** The minimum time between two starts of the job's commands on this host. */
     readonly delayMs?: number;
     /**
-     * Each command gets `perItem` of these devices, which may be a fraction. With `pooled`, the
-     * master reserves that many devices, and gives each command as many as its item needs.
+     * The GPUs. Each command gets `perItem` of the devices in `all`, and `perItem` may be a
+     * fraction. If `pooled` is set, the master reserves that many devices, and gives each command
+     * as many as its item needs.
      */
     readonly devices?: {
       readonly perItem: number;

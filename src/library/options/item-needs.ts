@@ -12,7 +12,7 @@ import { textsOf } from './job-spec.ts';
 
 export interface HostCapacity {
   readonly processors: number;
-  /** In bytes. */
+  /** The available memory, in bytes. */
   readonly memory: number;
   readonly devices: number;
   /**
@@ -40,8 +40,10 @@ export const noticeOfMemoryFlag = ({ flags }: Parsed): string | null =>
   bareMemoryNotice('--memory-per-item', textsOf(flags, 'memory-per-item').at(-1) ?? '');
 
 /**
- * Returns null if no flag names a column. Throws E_USAGE if a flag does but the items are files.
- * The host's resources are divided evenly among its masters; `siblings` is the number of masters
+ * Builds the per-item resource settings. Returns null if no flag names a column. Throws E_USAGE if
+ * a flag names a column but the items are files, which have no columns.
+ *
+ * The host's resources are divided evenly among its masters. `siblings` is the number of masters
  * started by the same `run`.
  */
 export const itemNeedsOf = (

@@ -1,7 +1,7 @@
 /**
- * The description of a job, as produced by the CLI, the library, `submit` and the Python executor.
- * Values are represented as a user would type them, because submissions are stored and compared in
- * that form. `readSpec` in parse.ts validates them.
+ * Defines `JobSpec`, the flags and operands that describe a job. The CLI, the library, `submit` and
+ * the Python executor all produce one. Values are represented as a user would type them, because
+ * `submit` stores and compares them in that form. `readSpec` in parse.ts validates them.
  */
 import type { FLAGS, FlagName, FlagSpec } from './flags.ts';
 

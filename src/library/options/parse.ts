@@ -42,9 +42,10 @@ export interface Parsed extends JobSpec {
 export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed: Parsed };
 
 /**
- * Flags whose environment variables flockstep itself sets for a command or for --notify. Each maps
- * to a marker variable that identifies such an environment. A nested flockstep must not read these
- * variables as flags: FLOCKSTEP_INPUT, for example, then holds an item's path.
+ * Flags whose environment variable clashes with a variable that flockstep sets for the user's
+ * command or for --notify. For example, a command gets its item's path in FLOCKSTEP_INPUT, which a
+ * nested flockstep must not read as --input. Each flag maps to a marker variable. If the marker is
+ * set, the flag is not read from the environment.
  */
 const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
   input: 'FLOCKSTEP_ITEM',

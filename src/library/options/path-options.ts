@@ -10,7 +10,10 @@ import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 
-/** The maximum length of the `made` array in schemas/shared.json. */
+/**
+ * The maximum number of `--makes` options, which is the length limit of the `made` array in
+ * schemas/shared.json.
+ */
 const DECLARATIONS_MAX = 64;
 
 interface PathContext {

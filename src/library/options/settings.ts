@@ -1,6 +1,7 @@
 /**
- * Turns parsed flags and the launcher's placement into the settings of a master, and checks the
- * rules that involve several flags. Facts about the host are arguments, so the module is pure.
+ * Builds a master's settings from the parsed flags and the rank and size that a launcher supplies,
+ * and validates combinations of flags. Information about the host is passed in as arguments, so the
+ * module is pure.
  */
 import { dirname, extname, join, resolve } from 'node:path';
 import { refuseUsage } from '../../base/errors/errors.ts';
@@ -28,7 +29,10 @@ export interface Settings extends StepHostOptions {
   readonly dir: string;
   readonly watch: boolean;
   readonly clusterKey: string | null;
-  /** If more than one, this process starts the masters and is not one itself. */
+  /**
+   * The number of masters to start on this host. If it is more than one, this process only starts
+   * them and is not a master itself.
+   */
   readonly localMasters: number;
   readonly master: MasterOptions;
   readonly json: boolean;
@@ -39,14 +43,14 @@ export interface Settings extends StepHostOptions {
    * printed even if `quiet` is set.
    */
   readonly isEmbedded?: boolean;
-  /** A requested stop exits with 0. */
+  /** Whether to exit with status 0 instead of 75 after a requested stop. */
   readonly stoppedOk: boolean;
   /** The values of `--only`, which library/api/scope.ts resolves to items. */
   readonly only?: readonly string[];
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
   /** Process id of the `run` that started this master, or null. */
   readonly parent: number | null;
-  /** The first stop request makes only this master leave; the job continues. */
+  /** If true, the first stop request makes only this master leave, and the job continues. */
   readonly leaves: boolean;
   /** For messages: the command that the user typed, such as `run`. */
   readonly commandName: string;
@@ -165,8 +169,8 @@ interface Sources {
 }
 
 /**
- * Detects a pattern after --input that the shell has expanded, so that the second file is not run
- * as the command.
+ * Rejects an unquoted glob after --input that the shell has expanded into several files. Otherwise,
+ * the second file would be run as the command.
  */
 const checkGlob = (input: string | undefined, operands: readonly string[]): void => {
   const [program = ''] = operands;
@@ -197,8 +201,9 @@ const tableOptionsOf = (values: FlagValues): TableOptions => {
 };
 
 /**
- * `combinations` are the `:::` arguments. With `--header`, the lines of `--each-line` are treated
- * as a group even if there is no `:::`.
+ * Describes where the items' values come from, or returns null if they have none. `combinations`
+ * holds the `:::` arguments. With `--header`, `--each-line FILE` is treated like `:::: FILE`, even
+ * if there is no `:::`.
  */
 const valuesSpecOf = (values: FlagValues, combinations: readonly string[]): ValuesSpec | null => {
   const { 'each-line': lines, table: file, null: endsWithNul = false } = values;
@@ -339,7 +344,10 @@ const masterOptionsOf = (
 export const coordinationPathOf = ({ dir, output }: FlagValues, directory: string): string =>
   resolve(directory, dir ?? join(present(output, '--output'), '.flockstep'));
 
-/** Only typed flags are forwarded, because the masters read the environment themselves. */
+/**
+ * The flags that `run` forwards to its masters. Only flags from the command line are included,
+ * because the masters read the environment themselves.
+ */
 const forwardedFlags = ({ flags, typed }: Parsed): JobFlags =>
   pickFlags(
     flags,

@@ -33,7 +33,7 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
   return [...shared].map(([name, given]) => ({ name, given }));
 };
 
-/** Undefined without --from. */
+/** Parses --from and its related flags. Returns undefined if --from is not given. */
 const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
   const { values, typed } = parsed;
   const { 'group-by': groupBy, gather = false, 'allow-failed': allowsFailed = false } = values;

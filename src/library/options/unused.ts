@@ -1,7 +1,8 @@
 /**
  * Warns about command-line options that have no effect in combination with the other options. They
- * are not errors, because the rest of the command line still works. Options from the environment
- * are ignored, because they apply only to the commands that can use them.
+ * are not errors, because the rest of the command line still works. Options from environment
+ * variables cause no warning, because the same variables apply to many commands, not all of which
+ * use them.
  */
 import { statSync } from 'node:fs';
 import { accepts } from '../../base/records/items/accepted-ends.ts';

@@ -43,7 +43,7 @@ export const path = (placeholder: string, beforePath = /^/): ValueKind<string> =
   beforePath,
 });
 
-/** The `NAME=` of `--with`. */
+/** Matches the `NAME=` prefix in `--with NAME=PATH`. */
 export const PATH_NAME = /^([A-Za-z_]\w{0,127})=/;
 
 const inRange = (number: number, min: number, max: number): number | undefined =>
@@ -100,8 +100,8 @@ export const seconds = (min: number, max: number): ValueKind<number> => ({
 export const YEAR_SECONDS = 365 * 86_400;
 
 /**
- * The time limit of an allocation, in milliseconds. "90" is refused, because Slurm reads it as
- * minutes, and other options read it as seconds.
+ * Parses the time limit of a batch job into milliseconds. A bare number such as "90" is rejected as
+ * ambiguous: Slurm reads it as minutes, whereas flockstep's other options read it as seconds.
  */
 export const allocationTime = (): ValueKind<number> => ({
   placeholder: 'T',

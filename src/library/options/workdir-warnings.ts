@@ -23,7 +23,10 @@ const argumentWarnings = (command: readonly string[]): string[] => {
   ];
 };
 
-/** Inside a shell script, `$PWD` is already the --workdir, so suggest `--with` instead. */
+/**
+ * Warns about a relative file name inside a shell script. The warning suggests `--with` rather than
+ * `$PWD`, because inside the script `$PWD` is already the --workdir.
+ */
 const scriptWarnings = (command: readonly string[], shared: readonly string[]): string[] => {
   const words = scriptsIn(command).flatMap(
     ({ index }) => command[index]?.replaceAll(/>+\s*\S+/g, ' ').split(/[\s;&|<()]+/) ?? [],
@@ -44,7 +47,10 @@ const scriptWarnings = (command: readonly string[], shared: readonly string[]): 
   ];
 };
 
-/** A value such as `data` reaches the command unchanged, whereas `data/` is made absolute. */
+/**
+ * Warns about a `:::` value that names a directory without a trailing slash. A value such as `data`
+ * reaches the command unchanged, whereas `data/` is made absolute.
+ */
 const valueWarnings = (combinations: readonly string[], hasHeader: boolean): string[] => {
   const value = parseValueSources(combinations)
     .flatMap(({ from }) => ('words' in from ? from.words.slice(hasHeader ? 1 : 0) : []))

@@ -25,8 +25,8 @@ export interface DependenciesContext {
   /** The programs of the current revision. */
   readonly programs: () => readonly Program[];
   /**
-   * Writes a durable marker for later runs, indicating that some attempts have recorded
-   * dependencies, or paths that may be in doubt.
+   * Writes a durable marker that lets later runs know which kinds of dependency records the job
+   * contains (rerun-decisions.ts).
    */
   readonly mark: (kind: RequiredMarker) => Promise<void>;
   /** Checks whether an existing `--makes` path holds another item's result. */
@@ -85,8 +85,9 @@ export class DependencyRecorder {
       const inputCheck = corpus.hasChanged?.(opened);
       await this.waitForProgramCheck(mayWait);
       const paths = (await named?.paths(hasFailed)) ?? [];
-      // A failed attempt stores `paths` even if it is empty. Otherwise it would look like a record
-      // from before `--makes` existed, in which every value counts as a missing path.
+      // A failed attempt stores `paths` even if the list is empty. A record without that field
+      // would be read as the format of version 0.1.0, in which each of a failed item's values
+      // counts as a missing path.
       const hasPaths =
         paths.length > 0 || (hasFailed && named !== null && valuesOf(lease.parameters).length > 0);
       const programs = this.differing(await programsRun());

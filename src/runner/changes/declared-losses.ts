@@ -30,11 +30,14 @@ type Ports = Parameters<typeof visitCompletions>[0];
 
 interface CheckerContext extends WriterSources {
   readonly faultOf: CheckDeclaredPath;
-  /** Whether the templates can be expanded, which needs a run that had both `--makes` and input options. */
+  /**
+   * Whether the `--makes` templates can be expanded for an item. That requires an earlier or
+   * current run that had both `--makes` and input options.
+   */
   readonly isExpandable: boolean;
   /**
-   * The path, on this host, of the record of the first revision from `revision` onwards that
-   * declares `template`.
+   * Finds the first revision, from `revision` onwards, that declares `template`, and returns the
+   * path of its file on this host. The file's timestamp shows when the template was declared.
    */
   readonly declarationAfter: (revision: number, template: string) => string;
 }
@@ -53,8 +56,8 @@ const lossAt = (path: string, fault: keyof typeof LOSS_MESSAGES): Loss => ({
 });
 
 /**
- * Merges the losses of one item. The most serious determines `change`, and thus whether the user
- * may accept the output as it is.
+ * Merges the losses of one item. The most serious loss determines the `change` field, and thus
+ * whether the user may accept the output as it is.
  */
 const mergeLosses = (losses: readonly Loss[]): Loss => {
   const changes = losses.map(({ change }) => change);
@@ -105,9 +108,9 @@ class DeclaredPathChecker {
   }
 
   /**
-   * Checks a directory that the attempt declared as a whole, if `--makes` now declares only some
-   * files in it. The directory must still be compared, because the attempt has no other record of
-   * the inputs inside it.
+   * Handles an attempt that declared a whole directory, of which `--makes` now declares only some
+   * files. The directory must still be compared, because its other files may be inputs, and the
+   * attempt did not record them separately.
    */
   async checkNarrowedDeclaration(
     ending: CompletionRecord,

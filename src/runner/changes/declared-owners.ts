@@ -1,6 +1,6 @@
 /**
- * Prevents an item from overwriting the `--makes` path of a done item.
- * host/inputs/paths/path-owners.ts checks the items of one run against each other before any
+ * Prevents an item from overwriting the `--makes` path of a done item, which is called the path's
+ * owner. host/inputs/paths/path-owners.ts checks the items of one run against each other before any
  * starts, but cannot account for earlier runs or for the final value of `{#}`.
  */
 import type { ConflictOf, CheckDeclaredPath } from '../../base/ports/inputs.ts';
@@ -129,7 +129,7 @@ export class DeclaredOwners {
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
         const made = owner.path === absolute ? path : owner.made.name;
         // With --name, a row from a different table can have the same name as the item that it
-        // replaces.
+        // replaces. Allow that, with a notice.
         if (isSameInput(owner, item)) return overwrite(made, `other values of ${name}`);
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return overwrite(made, `${name}, which the inputs no longer include`);

@@ -35,8 +35,8 @@ const decodeLimits = (text: string): CommandLimits => {
 };
 
 /**
- * Returns the newest marker. `ms` is 0 for the limits of the job's first run. A job without limits
- * has no marker.
+ * Returns the newest marker. Its `ms` is the time at which the limits took effect, or 0 if they
+ * date from the job's first run. A job that never had limits has no marker.
  */
 const latestOf = (names: readonly string[]): { ms: number; text: string } =>
   names

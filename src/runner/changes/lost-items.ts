@@ -1,4 +1,7 @@
-/** Chooses the items whose stored results are checked. */
+/**
+ * Lists the finished items for the search for lost results, and tests whether an attempt is an
+ * item's current result.
+ */
 import type { FinishedItems, ItemEntries } from '../../base/ports/store.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';
 import { isSelected } from '../ledger/rules/selection.ts';

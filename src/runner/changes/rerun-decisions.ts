@@ -2,9 +2,9 @@
  * Decides which items are outdated, by comparing the programs and paths that their attempts
  * recorded with the current ones (rules/path-rule.ts).
  *
- * These dependencies are in the ledger's completion records (`endings`), which are slow to read. A
- * master therefore creates a marker before it first stores an attempt with dependencies, and jobs
- * without the marker can skip the read.
+ * These dependencies are stored in the ledger's completion records (`endings`), which describe
+ * finished attempts and are slow to read. A master therefore creates a marker directory before it
+ * first stores an attempt with dependencies, so that jobs without the marker can skip the read.
  */
 import { withRetry } from '../../base/async/retry-policy.ts';
 import type { PathsNow } from '../../base/ports/inputs.ts';
@@ -58,8 +58,8 @@ export interface Comparison extends PathsNow {
  */
 export type DependencyMarker = 'dependencies' | 'doubts';
 /**
- * The `patterns` marker means that some directory's record uses patterns to exclude the output of
- * all items.
+ * The `patterns` marker means that an attempt has recorded a directory together with wildcard
+ * patterns, which exclude the items' output files from the comparison.
  */
 export type RequiredMarker = DependencyMarker | 'patterns';
 
@@ -176,8 +176,9 @@ const withLastSetup = async (
 };
 
 /**
- * Tracks edited files for the results of earlier commands. Those results are outdated anyway, but a
- * user who wants to accept them needs to see what else changed.
+ * Tracks edited files for results that were produced by a different command than the current one.
+ * Those results are outdated anyway, but a user who wants to accept them needs to see what else
+ * changed.
  */
 class OtherCommands {
   private readonly rule: PathRule;

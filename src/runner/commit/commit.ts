@@ -176,10 +176,14 @@ interface Unfinished {
 export const hasSpool = (result?: CommandResult): boolean =>
   (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
-/** The only check of a new record against its schema. It precedes the commit, which cannot be undone. */
+/**
+ * Serializes a new record and validates it against its schema. This is the only such check, and
+ * must precede the commit, which cannot be undone.
+ */
 const sealChecked = (parts: ResultParts, hasStage: boolean): Sealed => {
   const { record, value } = sealResult(parts);
-  // The value may have keys that are undefined, which the record omits.
+  // Fall back to validating the serialized record, because `value` may have undefined keys that
+  // serialization drops.
   invariant(RESULT.is(value) || openResult(record).ok, 'a result fits its schema');
   const inline = record.length <= INLINE_BYTES_MAX ? record : undefined;
   const digest = contentDigest(record);
@@ -191,7 +195,10 @@ export class CommitPath {
   /** Items between steps 4 and 5, by item and token. */
   readonly #unfinished = new Map<string, Unfinished>();
   #unfinishedSinceMs = 0;
-  /** The consecutive seals whose fsync has failed. */
+  /**
+   * How many consecutive seals have lost their output to a failed write or fsync, and when the
+   * first did.
+   */
   #lost: { failures: number; readonly sinceMs: number } | null = null;
 
   constructor(context: CommitContext) {
@@ -471,7 +478,7 @@ export class CommitPath {
   async #getsRecord({ lease, needsRecord }: CommittableAttempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;
-    // A rerun resets the attempt count to 1, while tokens keep increasing.
+    // Detect a rerun: it resets the attempt count to 1, while tokens keep increasing.
     const wasGrantedBefore =
       lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
     return withRetry(

@@ -68,8 +68,8 @@ export class ContentStore {
   }
 
   /**
-   * Verifies an existing file. It is also synced, because format 2 stored the long output of failed
-   * commands without syncing it.
+   * Verifies an existing file, and syncs it. The sync is needed because releases that wrote format
+   * 2 did not sync the long output of failed commands.
    */
   async #checkExisting(
     source: FilePath,

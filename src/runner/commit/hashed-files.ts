@@ -28,7 +28,9 @@ const ANY_SIZE = Number.MAX_SAFE_INTEGER;
  */
 const SYNCS_AT_ONCE = 32;
 
-/** Latin-1 keeps every byte of a name. */
+/**
+ * Converts a path to a map key. Latin-1 preserves every byte, even if the name is not valid UTF-8.
+ */
 const keyOf = (path: FilePath): string => Buffer.from(path).toString('latin1');
 
 interface HashedFile {

@@ -27,7 +27,10 @@ export class ResultFiles {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
   readonly #epoch: string;
-  /** Whether each directory existed at startup, and so may hold records of another job. */
+  /**
+   * Whether `results/` and `failures/` existed at startup, in which case they may hold records of
+   * another job.
+   */
   readonly #existed: Readonly<Record<RecordDirectory, Promise<boolean>>>;
 
   constructor(files: OutputFiles, directories: Directories, epoch: string) {
@@ -85,7 +88,8 @@ export class ResultFiles {
    * true if `directories` must then be synced.
    */
   async removeEarlier(directory: RecordDirectory, item: string, token: number): Promise<boolean> {
-    // Saves a file system request in the common case.
+    // On the first attempt in a new output directory, there can be no earlier record. Returning
+    // early saves a file system request in this common case.
     if (token === 1 && !(await this.#existed[directory])) return false;
     const path = pathOf(directory, item);
     const visible = await (token === 1

@@ -151,7 +151,10 @@ export class ResultStore implements ResultPort {
     return true;
   }
 
-  /** The data is synced before it gets its name, and the name before a record refers to it. */
+  /**
+   * Stores a result's files in `files/`. Each file's data is synced before it is linked there, and
+   * the links are synced before a record refers to them.
+   */
   async #storeContents(result: Result): Promise<void> {
     if (stagedFilesOf(result).length === 0) return;
     await this.#stage.seal(result, (file, known) =>
@@ -314,8 +317,8 @@ export class ResultStore implements ResultPort {
   }
 
   /**
-   * Looks for the result of a missing stage. A stage is removed only after its result, or a later
-   * one, is published.
+   * Checks whether a result whose stage is missing has already been published. A stage is removed
+   * only after its result, or a later one, is published.
    */
   async #findPublished(
     item: string,

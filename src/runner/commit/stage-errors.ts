@@ -1,6 +1,7 @@
 /**
- * The errors for staged files that cannot be published. None has an `errno`, so that
- * base/async/retry-policy.ts does not retry the step.
+ * The errors for a command's output files that cannot be published from the attempt's staging
+ * directory. None of them sets `details.errno`, so that base/async/retry-policy.ts does not retry
+ * the step.
  */
 import {
   FlockstepError,

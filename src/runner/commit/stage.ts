@@ -78,7 +78,7 @@ export class StagingArea {
   readonly #directories: Directories;
   readonly #layout: StageLayout;
   readonly #known = new Map<string, KnownStage>();
-  /** The stages of a batch share one listing of each directory. */
+  /** Lets concurrent operations on different stages share one listing of their parent directory. */
   readonly #listings = new Batcher<void, string[]>((directory) => this.#files.list(directory));
   readonly #withRemovalSlot = limitTo(REMOVALS_AT_ONCE);
 
@@ -188,7 +188,8 @@ export class StagingArea {
     const earlier = earlierStageLayouts(this.#layout.owner).map((each) =>
       each.attempt(item, token),
     );
-    // These layouts have the same directory, so the concurrent calls share one listing.
+    // The earlier layouts use the same parent directory, so these concurrent calls share one
+    // listing.
     const listings = await Promise.all(earlier.map((path) => this.#listings.add(parentOf(path))));
     const old = earlier.find((path, index) => listings[index]?.includes(baseName(path)));
     if (old === undefined) return;
@@ -240,7 +241,8 @@ export class StagingArea {
         throw error;
       }
     };
-    // Equal contents have one name in the store, which gets the attributes of the first.
+    // Files with equal content are stored once, with the attributes of the first. Process each such
+    // group in order, and different groups concurrently.
     const contents = groupBy(stagedFilesOf(result), ({ sha256 }) => sha256);
     await forEachConcurrently(contents.values(), this.#files.lanes?.() ?? 1, async (files) => {
       for (const file of files) await sealFile(file);

@@ -1,19 +1,20 @@
 /**
- * Adds the inputs that an exploration has kept (recorded in the coverage log) to the ledger as
- * items.
+ * Adds the inputs that an exploration has kept to the ledger as items. Kept inputs are first
+ * recorded in the coverage log, which all masters share.
  *
- * To add an item, a master must first read the log of the item's shard. If every master added all
- * its own children, each would read every transaction in the job. A busy master therefore adds only
- * the children in its own shards and defers the rest, while the root master adds everything that
- * appears in the coverage log.
+ * To add an item, a master must first read the transactions of the item's shard. If every master
+ * added all the children that it finds, each would read every transaction in the job. A busy master
+ * therefore adds only the children that belong to shards it owns, and defers the rest. The root
+ * master adds everything that appears in the coverage log.
  *
- * That can take seconds. So a master with no top-priority item also adds a child that reaches a new
- * edge, provided that it is nearly up to date with the child's shard. This bounds the reads per
- * child for any number of masters, and no worker waits for a long log to be read.
+ * The root master can take seconds to do so. A master that has no top-priority item to run
+ * therefore also adds a child that reaches a new edge, provided that it has few unread transactions
+ * in the child's shard. This bounds the reads per child for any number of masters, and no worker
+ * waits for a long log to be read.
  *
  * Guarantee: a master adds its deferred items before it goes idle or leaves, so job completion
- * never depends on how far the root master has read. If a master is lost, the root master reads its
- * entries in the next view.
+ * never depends on how far the root master has read. If a master is lost, the root master reads
+ * that master's coverage log entries in the next view.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import { shardOf } from '../ledger/rules/ledger.ts';

@@ -1,6 +1,7 @@
 /**
- * Checks an exploration's coverage log for `verify`. Unlike a master, which reads only the latest
- * segment, this replays every entry. It stops at the first error.
+ * Checks an exploration's coverage log (the shared record of kept inputs, see log.ts) for `verify`.
+ * A master reads only the most recent entries, but this replays all of them. It stops at the first
+ * error.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { InspectionFinding } from '../../base/records/inspection.ts';

@@ -1,14 +1,16 @@
 /**
- * Adds measured files to an exploration's corpus: first to the coverage log (log.ts), then to the
- * ledger. A feature is one bit of the coverage map.
+ * Adds measured files to an exploration's corpus: first to the coverage log (the shared record of
+ * kept inputs, see log.ts), then to the ledger. A feature is one bit of the coverage map.
  *
  * 1. Evaluate the files against this master's copy of the map. Most are discarded here.
- * 2. Read the newest log entries, and evaluate again. A crash up to here has no effect.
- * 3. Durably store the kept files and crash reports. A crash leaves unreferenced files.
- * 4. Append a log entry with the files and their features. A crash leaves an entry whose files are
- *    not items yet.
- * 5. Add the items, and publish the files in directories such as `corpus/`. A crash leaves the
- *    parent input leased, so it runs again.
+ * 2. Read the newest log entries, and evaluate again. Nothing has been written so far.
+ * 3. Durably store the kept files and crash reports. If the master dies now, they stay
+ *    unreferenced.
+ * 4. Append a log entry with the files and their features. If the master dies now, the entry's
+ *    files
+ *    are not items yet.
+ * 5. Add the items, and publish the files in directories such as `corpus/`. If the master dies now,
+ *    the parent input is still leased, so it runs again.
  *
  * If another master takes the entry number first in step 4, steps 2 to 4 are repeated. A master
  * finishes step 5 before writing its next entry, so only its last entry can be incomplete. Once it
@@ -43,8 +45,9 @@ import {
 } from './rules/evaluate.ts';
 
 /**
- * The reserve is the number of pending items below which children that merely combine known
- * features in a new way are kept too. It defaults to two items per worker, but at least this many.
+ * When few items are pending, children that merely combine known features in a new way are kept
+ * too, so that the workers stay busy. That threshold is called the reserve. It defaults to two
+ * items per worker, but at least this many.
  */
 const RESERVE_MIN = 64;
 
@@ -176,8 +179,8 @@ export class CorpusWriter {
   #policy(): Policy {
     const { explore, ledger, workers } = this.#context;
     const reserve = explore.reserve ?? Math.max(RESERVE_MIN, 2 * workers * ledger.owners.masters);
-    // Counts from other masters may be stale, so also refill when nothing can be claimed. Otherwise
-    // the campaign could end prematurely.
+    // Counts from other masters may be stale, so also refill the reserve when nothing can be
+    // claimed. Otherwise the campaign could end prematurely.
     const isLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
     // Refill the whole reserve at once, so that it takes few log entries.
     return { keep: explore.keep, reserveRoom: isLow ? reserve : 0 };
@@ -185,7 +188,8 @@ export class CorpusWriter {
 
   async #commitAll(candidates: readonly LocalCandidate[]): Promise<void> {
     if (this.#failure !== null) throw this.#failure.error;
-    // An entry names a file twice if it joins the corpus and crashes the sanitizer build.
+    // Halve the batch if there are sanitizer crashes, because an entry lists such a file twice: as
+    // a corpus input and as a finding.
     const size = ENTRY_INPUTS_MAX / (candidates.some((each) => each.sanitizerCrash) ? 2 : 1);
     try {
       for (let at = 0; at < candidates.length; at += size)

@@ -31,8 +31,9 @@ import { Seeds, type SeedsContext } from './seeds.ts';
 const POLL_MS = { root: 500, other: 5_000 };
 /**
  * Discarded children are normally counted in a master's next log entry. A master with nothing else
- * to log writes an entry just for these counts. Across all masters, about one such entry is written
- * per interval, and the interval grows with the run time.
+ * to log periodically writes an entry just for these counts. Across all masters, about one such
+ * entry is written per interval. The interval is `partOfRun` of the time run so far, clamped
+ * between `least` and `most`.
  */
 const REPORT_MS = { least: 5_000, most: 60_000, partOfRun: 1 / 20 };
 /** The batch size for reselecting or remeasuring files. */
@@ -410,8 +411,9 @@ export class Explorer {
       const failure = await this.#sanitizing.keep(batch, candidates);
       if (failure !== null) return failure;
     }
-    // An evicted master may have appended an entry after the root master's, causing a file here to
-    // be discarded as already covered. Ensure that the files of that entry become items.
+    // An evicted master may still have appended a log entry after the view changed, and a file of
+    // this batch may have been discarded because that entry has the same coverage. Ensure that the
+    // files of that entry become items.
     if (this.#members !== null) await this.#corpusWriter.finishOthers(this.#members);
     if (this.end !== null) this.#context.stop();
     return null;

@@ -16,10 +16,11 @@ interface Run {
 }
 
 /**
- * With `isNewBuild`, returns all findings. That includes fixed ones, because a regression may be
- * visible only to the sanitizer build. Otherwise it returns the findings that format 4 stored
- * without a bug, and the crashes not yet examined with this build. Inputs of a bug with an
- * imprecise cause (`isCoarse`) get one extra examination.
+ * Returns the findings to run again. With `isNewBuild`, that is all of them, even fixed ones,
+ * because a regression may be visible only to the sanitizer build. Otherwise it returns:
+ * - findings from format 4, which did not group them into bugs
+ * - crashes that have not been examined with this build
+ * - once more per build, the inputs of a bug whose cause is imprecise (`isCoarse`)
  */
 export const formerFindings = async (
   entries: AsyncIterable<CoverageEntry>,

@@ -1,10 +1,10 @@
 /**
  * Runs the sanitizer build on each file that is about to join the corpus.
  *
- * Guarantee: a file is checked before it is added to the coverage log, and the same log entry
- * records the outcome. A master crash therefore never leaves a kept file unchecked, and later runs
- * do not recheck it with the same build. Masters that find the same file concurrently may each
- * check it.
+ * Guarantee: a file is checked before it is added to the coverage log (the shared record of kept
+ * inputs), and the same log entry records the outcome. A master crash therefore never leaves a kept
+ * file unchecked, and later runs do not recheck it with the same build. Masters that find the same
+ * file concurrently may each check it.
  */
 import type { ChildrenPort, Unmeasured } from '../../base/ports/children.ts';
 import { deferred } from '../../base/async/queues.ts';
@@ -14,8 +14,8 @@ export class Sanitizing {
   readonly #corpusWriter: CorpusWriter;
   readonly #children: ChildrenPort;
   /**
-   * Maps the digest of each file that a batch on this master is processing to a promise for that
-   * batch's completion.
+   * The files that this master is currently checking, by digest. Each promise resolves when the
+   * file's batch is complete.
    */
   readonly #busy = new Map<string, Promise<void>>();
 
@@ -36,13 +36,14 @@ export class Sanitizing {
     const ended = deferred();
     for (const { content } of chosen) this.#busy.set(content, ended.promise);
     try {
-      // A file that was examined has been run on the sanitizer build already.
+      // Skip files that were examined as possible crashes, because that already ran them on the
+      // sanitizer build.
       const unseen = chosen.filter(({ examination }) => examination === undefined);
       const found =
         unseen.length === 0 ? undefined : await this.#children.sanitize?.(batch, unseen);
       if (found !== undefined && 'failed' in found) return found;
-      // Drop the files that were not chosen. If the queue has run low in the meantime, one of them
-      // could otherwise be kept without a sanitizer check.
+      // Drop the files that were not chosen. The corpus writer accepts more files when few items
+      // are pending, so it might otherwise keep one of them now, without a sanitizer check.
       const isChosen = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
         !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);

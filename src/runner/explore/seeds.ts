@@ -3,9 +3,9 @@
  * scheduling priority, where 0 runs first) counts as a seed, however it was added. The master that
  * owns a shard processes its seeds in batches:
  *
- * 1. Measure each seed on this host. A crash here has no effect.
- * 2. Keep it if it has new coverage or is a finding. After a crash, the shard's next owner measures
- *    it again.
+ * 1. Measure each seed on this host. This writes no shared state.
+ * 2. Keep it if it has new coverage or is a finding. If the master dies now, the shard's next owner
+ *    measures the seed again.
  * 3. Store its rank in the ledger, so that no later batch picks it up.
  *
  * A seed that cannot be measured here, or that a worker claims before step 1, stays unranked. It
@@ -30,11 +30,14 @@ import { inputOf } from '../../base/records/items/item-input.ts';
 import type { CorpusWriterContext, LocalCandidate } from './corpus-writer.ts';
 import { RANKS } from './rules/evaluate.ts';
 
-/** For this long, batches run one at a time, so that the smallest of equivalent seeds is the one kept. */
+/**
+ * During this initial period, batches run one at a time, smallest seeds first. Among seeds with the
+ * same coverage, the smallest is then the one that is kept.
+ */
 const IN_ORDER_MS = 10_000;
 /**
- * The longest time that claims are held back, waiting for the input scan or a peer's report, while
- * no master has seeds to measure.
+ * When no master has seeds to measure, claims may still be held back for the input scan or for a
+ * peer's report. This limits that wait.
  */
 const IDLE_MS_MAX = 60_000;
 /**
@@ -42,7 +45,10 @@ const IDLE_MS_MAX = 60_000;
  * early results.
  */
 const BATCH = { first: 16, growth: 4, ms: 2_000, bytes: 64 * 1024 * 1024 };
-/** Once the workers run, the ledger changes too often to search it after each transaction. */
+/**
+ * The minimum interval between searches for unranked seeds once the workers are running. The ledger
+ * then changes too often to search it after each transaction.
+ */
 const SEARCH_PAUSE_MS = 250;
 /** One search takes at most this many seeds, so that it does not delay a heartbeat. */
 const SEARCH_SEEDS_MAX = 32_768;
@@ -111,7 +117,7 @@ export class Seeds {
     return this.#context.explore.coverage !== null && maySeedsWait && !this.#isStopped;
   }
 
-  /** The value of `measuring` in this master's work report. */
+  /** The `measuring` flag in the status that this master publishes to the others. */
   get isReported(): boolean {
     return this.#isRoot ? this.holdsClaims : this.#hasWork;
   }

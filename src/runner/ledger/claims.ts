@@ -1,7 +1,8 @@
 /**
- * Chooses which items a master claims next, and from which shards. A master claims from its
- * preferred shards first, and helps with others when those are empty. An item's `rank` is its
- * priority, where 0 runs first. A "large view" has more than MASTERS_INLINE_MAX masters.
+ * Chooses which items a master claims next, and from which shards. Each shard is a log of
+ * transactions, and has one master as its owner. A master claims from its preferred shards
+ * (normally those that it owns) first, and helps with others when those are empty. An item's `rank`
+ * is its priority, where 0 runs first. A "large view" has more than MASTERS_INLINE_MAX masters.
  *
  * An item suspected of killing its master must run alone. It is claimed only with the filter
  * `alone`, which the caller uses when it holds no other lease. An item that appears claimable may
@@ -293,7 +294,10 @@ export class Claims {
     return now - this.waitingSinceMs >= waitMs ? [log] : [];
   }
 
-  /** Uses the local state, unless the shard's owner has reported a later position. */
+  /**
+   * Whether the shard may have a claimable item. Uses this master's copy of the shard, unless the
+   * owner's report is more recent.
+   */
   private mayHold(log: ShardLog, isWanted: ClaimPredicate): boolean {
     const hint = this.context.owners.hintOf(log);
     if (hint !== null && hint.number > log.state.number) return hint.hasPending;
@@ -370,7 +374,10 @@ export class Claims {
     return found;
   }
 
-  /** Returns false if the shard's last item was claimed before its log was read. */
+  /**
+   * Reads the shard's new transactions. Returns false if it stopped early because the owner
+   * reported that no item is pending any more.
+   */
   private async catchUp(log: ShardLog): Promise<boolean> {
     const { owners } = this.context;
     if (!owners.prefers(log.state.shard) && log !== this.helped) {
@@ -387,9 +394,9 @@ export class Claims {
   }
 
   /**
-   * If the preferred shards have no top-priority item, finds another shard that does, because its
-   * owner may not notice the item for seconds. Candidates come from state that this master has
-   * already read, so no additional log is followed.
+   * If the preferred shards have no top-priority item, finds another shard that has one, because
+   * that shard's owner may not notice the item for seconds. Only shards in which this master has
+   * already seen such an item are refreshed.
    */
   private async betterThan(
     preferred: readonly ShardLog[],

@@ -45,7 +45,7 @@ interface Shard {
 interface Segment {
   readonly path: string;
   readonly start: number;
-  /** The last wanted transaction, if it is known to be there. */
+  /** The number of the last transaction to read, if it is known to be in this segment. */
   readonly last?: number;
 }
 
@@ -259,7 +259,10 @@ const everythingUntil = (until: number): CompletionsQuery => ({
   checks: 'everything',
 });
 
-/** The last transaction in the newest snapshot. A later one may still be in the middle of its write. */
+/**
+ * The number of the last transaction that the newest snapshot covers. A later transaction may still
+ * be partially written.
+ */
 const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));
 

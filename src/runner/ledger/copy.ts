@@ -43,7 +43,7 @@ interface CopiedRun extends RerunRule {
   readonly selection: number;
 }
 
-/** Changes `states` in place. */
+/** Creates the copy from `states`, which it modifies in place. */
 export const ledgerCopy = (
   states: readonly ShardState[],
   { view, selection, ...rule }: CopiedRun,
@@ -71,8 +71,9 @@ export const ledgerCopy = (
 };
 
 /**
- * Call this before `ledgerCopy`. The returned function yields the modified states with their
- * original log positions, so that their completion records can still be read from disk.
+ * Saves the shards' log positions. Call this before `ledgerCopy`, which advances them with
+ * transactions that exist only in memory. The returned function gives the modified states with the
+ * saved positions, so that the details of their finished attempts can still be read from disk.
  */
 export const storedPositionsOf = (states: readonly ShardState[]): (() => ShardState[]) => {
   const positions = states.map(({ number, last }) => ({ number, last }));

@@ -61,8 +61,9 @@ export const createShards = async (
     const segment = segmentName(1, job.incarnation);
     await directory.makeDirectory(`${draft}/${segment}`);
     if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
-    // If the rename succeeded but its reply was lost, the draft's cached name may point to the live
-    // shard. Rename it before deleting, because renames are resolved by the server.
+    // The rename may actually have succeeded, with its reply lost. This client's cache may then
+    // resolve the temporary name to the live shard, which must not be deleted. So rename the
+    // directory again before deleting it, because the server resolves the names in a rename.
     await directory.move(draft, `${draft}-unused`);
     await directory.removeDirectory(`${draft}-unused/${segment}`);
     await directory.removeDirectory(`${draft}-unused`);

@@ -1,7 +1,7 @@
 /**
  * Searches a shard for finished items. The in-memory state of a done item is little more than its
- * key, so its name and attempt come from its completion record (`ending`). To follow items as they
- * finish, use follower.ts.
+ * key, so its name and the details of its attempt are read from the completion record (`ending`)
+ * that the ledger stores on disk. To follow items as they finish, use follower.ts.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import type { ItemState } from '../../base/records/items/item.ts';
@@ -45,7 +45,10 @@ export function* searchFinishedItems(
   }
 }
 
-/** Like `searchFinishedItems`, with overlapping requests to a file server. */
+/**
+ * Like `searchFinishedItems`, but first fetches the transactions concurrently, which is faster on a
+ * file server.
+ */
 export async function* fetchEnded(
   directory: SharedDirectory,
   shard: ShardState,

@@ -25,7 +25,7 @@ import type { LedgerPorts } from './types.ts';
 import { lacksLedger } from './deferred.ts';
 import { fetchShortLogs } from './shard/prefetch.ts';
 
-/** Plain JSON, which another process can continue from. */
+/** How far a follower has read. It is plain JSON, so that another process can resume from it. */
 export interface FollowPosition {
   /** The digest of the job record, which identifies the job uniquely. */
   readonly job: string;
@@ -39,7 +39,10 @@ interface FollowOptions {
    * strings.
    */
   readonly mentioning?: readonly string[] | undefined;
-  /** Given the number of shards, chooses the only one that is read. */
+  /**
+   * Restricts the follower to one shard. Receives the number of shards, and returns the shard to
+   * read.
+   */
   readonly only?: (shards: number) => number;
   /**
    * Reads every transaction after the newest snapshots, instead of skipping ahead with incremental
@@ -151,7 +154,8 @@ export class LedgerFollower {
         await visit(shard.state, shard.changes());
       }
     } finally {
-      // The shards of a job that was removed meanwhile seem to be damaged, or to lack endings.
+      // Check whether the job was removed during the read, in which case its shards would merely
+      // appear damaged or incomplete.
       await this.#identify();
     }
   }

@@ -100,8 +100,8 @@ export const revokeLeases = async (
 };
 
 /**
- * Opens the shard logs for a writer that is not a member of the job. For `view`, see
- * `Writer.outside`.
+ * Opens the shard logs for a writer that is not a member of the job. If `view` is 0, the writer can
+ * only revoke leases; see `Writer.outside`.
  */
 export const outsideLogs = (
   options: LedgerReaderOptions,

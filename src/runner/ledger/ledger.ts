@@ -81,8 +81,8 @@ export class Ledger {
   /** The last view in which this master fenced its own shards. */
   #fenced = 0;
   /**
-   * The job record, while a deferred ledger (deferred.ts) has not been opened. Requests are queued
-   * until then.
+   * The job record, if the job started without items and its ledger has not been opened yet
+   * (deferred.ts). Requests are queued until then.
    */
   #unopened: Job | null = null;
   /** The last view in which this master has tried to open the ledger. */
@@ -209,8 +209,9 @@ export class Ledger {
   }
 
   /**
-   * Restores the results that an unfinished rerun retained (rules/retained.ts). It covers all
-   * shards, because this master must evaluate those results even if their owners are late.
+   * Restores the previous results of items that an unfinished rerun reopened but never started
+   * (rules/retained.ts). It covers all shards, because this master must check those results for
+   * changes even if the shards' owners are late.
    */
   async #restoreRetained(): Promise<void> {
     const { selection } = this.selector;
@@ -277,7 +278,10 @@ export class Ledger {
     return this.#logs.map((log) => log.state.number);
   }
 
-  /** Reads each shard up to a position that is known to exist. By default, that is the highest one. */
+  /**
+   * Reads each shard up to the given transaction number, which must be known to exist. The default
+   * is the highest known number of each shard.
+   */
   async catchUp(positions: readonly number[] = this.owners.knownPositions()): Promise<void> {
     invariant(positions.length === this.#logs.length, 'one position per shard');
     this.#checkAlive();
@@ -330,7 +334,8 @@ export class Ledger {
   compact(isImporting = false): void {
     if (this.#end !== null) return;
     const { own } = this.owners;
-    // A snapshot takes several times its size in memory, so large shards take turns, the oldest first.
+    // Writing a snapshot takes several times its size in memory, so large shards are compacted one
+    // at a time, starting with the one whose last compaction has the lowest transaction number.
     for (const log of own.toSorted((a, b) => a.state.rolled - b.state.rolled))
       if (log.state.items.size * own.length < LARGE_ITEMS || !own.some((each) => each.isCompacting))
         log.compact(isImporting);
@@ -421,8 +426,8 @@ export class Ledger {
   }
 
   /**
-   * Records that this master cannot find the input. Once every member has missed it, the item fails
-   * or is set aside.
+   * Records that this master cannot find the item's input. Once no member can find it, the item
+   * fails or is set aside.
    */
   miss({ item, token }: LeaseName, reason: string, setsAside = false): Promise<Moved> {
     const end = setsAside ? ({ setAside: true } as const) : {};

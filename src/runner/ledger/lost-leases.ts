@@ -2,7 +2,8 @@
  * Tracks leases that their holders lost: revoked or cancelled, or expired when a master left the
  * view.
  *
- * A revocation of this master's own lease is detected even if a snapshot skips the transaction.
+ * A revocation of this master's own lease is detected even if the master loads a snapshot instead
+ * of reading that transaction.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { ShardState } from './rules/ledger.ts';
@@ -50,7 +51,10 @@ export class LostLeases {
       if (this.expired.length < EXPIRED_MAX) this.expired.push({ ...lease, atMs });
   }
 
-  /** Call this when a snapshot skips the transactions between two states. */
+  /**
+   * Call this when a snapshot has replaced the state `before` with `after`, so that the
+   * transactions between them were never read.
+   */
   compare(before: ShardState, after: ShardState): void {
     for (const lease of leasesOf(before, this.incarnation)) {
       const state = after.items.get(lease.item);

@@ -2,8 +2,8 @@
  * Reads the ledger from outside the job, for status, results and lists of leases. It writes nothing
  * and takes no lock.
  *
- * Every state that it returns is one that the log went through. It may not be the latest, because a
- * listing can be stale.
+ * Each returned shard state is consistent: it reflects the shard's transactions up to some point.
+ * It may not be the latest state, because a directory listing can be stale.
  */
 import { listEvenIfNew } from '../../base/async/record-reader.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -53,7 +53,10 @@ export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean =>
 
 type Recoverable = Pick<ShardReader, 'recover' | 'state'>;
 
-/** Recovers the shards in order, after fetching their short logs together. */
+/**
+ * Loads the shards one after another. The files of shards with few transactions are first fetched
+ * concurrently.
+ */
 export const recoverEach = async (
   ports: LedgerPorts,
   shards: readonly Recoverable[],

@@ -43,8 +43,8 @@ const areAllMapCalls = (items: Iterable<string>): boolean => {
 
 export class ShardOwners {
   /**
-   * The latest input listing that has been fully added to the ledger. It stays valid in later
-   * views.
+   * The report of the latest input scan whose items have all been added to the ledger. It stays
+   * valid in later views.
    */
   listing: ListingReport | undefined;
   private readonly scope: ItemScope | undefined;
@@ -55,8 +55,9 @@ export class ShardOwners {
   private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
   private readonly logs: readonly ShardLog[];
   /**
-   * See `sharedShard`. It is not recomputed when the rank changes. Otherwise losing one member
-   * would make every higher rank read a different log.
+   * The shard that this master prefers if it owns none (see `sharedShard`). It is not recomputed
+   * when the rank changes, because losing one member would then make every higher rank read a
+   * different log.
    */
   private readonly shared: number;
   rank = 0;
@@ -136,7 +137,10 @@ export class ShardOwners {
     return [...this.logs.slice(first), ...this.logs.slice(0, first)];
   }
 
-  /** All shards. Those in which root reports pending items come first, by their backlog. */
+  /**
+   * All shards, starting with those in which the root master reports pending items, in order of
+   * backlog.
+   */
   get byBacklog(): ShardLog[] {
     const reported = (this.viewReport?.pendingIn ?? []).flatMap((shard) => this.logs[shard] ?? []);
     return [...new Set([...reported, ...this.inOrder])];
@@ -175,8 +179,8 @@ export class ShardOwners {
   }
 
   /**
-   * The positions to catch up to, in this master's own shards or in `all` shards. Null if it is up
-   * to date.
+   * The transaction number to read up to in each shard, or null if there is nothing to read. Unless
+   * `all` is set, only this master's own shards are considered.
    */
   behind(all: boolean): number[] | null {
     const known = this.knownPositions();
@@ -189,9 +193,9 @@ export class ShardOwners {
   }
 
   /**
-   * True if this master's own shards have no unfinished item up to their known positions. Pending
-   * `Cluster.map` calls are ignored, because a member whose program is waiting for them does not
-   * report itself idle.
+   * True if this master has read its own shards up to their known positions and found no unfinished
+   * item. Pending `Cluster.map` calls are ignored: if a program is still waiting for them, its own
+   * member reports being busy.
    */
   get isQuiet(): boolean {
     const own = this.ownStates().map((state) => {
@@ -291,8 +295,9 @@ export class ShardOwners {
   }
 
   /**
-   * The reported health of another member, or null. On masters other than the root, `taken` is the
-   * total for all healthy members, because they only need to know whether any is claiming items.
+   * Whether another member reports that it is failing, and how many items it has claimed (`taken`).
+   * Null if unknown. Only the root master has per-member counts. The others get the total for all
+   * healthy members, which suffices to detect whether any is claiming items.
    */
   healthOf(rank: number): { readonly failing: boolean; readonly taken: number } | null {
     if (rank === this.rank) return null;

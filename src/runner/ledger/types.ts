@@ -34,8 +34,8 @@ export interface LedgerView {
 }
 
 /**
- * For a job created without shards, determines the first view in which masters may write to the
- * ledger [P-321].
+ * For a job whose shards are created only when its first item is added, determines the first view
+ * in which masters may write to the ledger [P-321].
  */
 export interface LedgerOpener {
   isOpenIn(view: number): boolean;
@@ -49,8 +49,8 @@ export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'
   /** Restricts the rerun rule and all claims to some inputs. */
   readonly scope?: ItemScope | undefined;
   /**
-   * Cancellations of items that had not been listed yet, by item name. Null if the job never had
-   * any.
+   * Returns the `cancel` requests that were made before their items were in the ledger, by item
+   * name. Null if the job never had any.
    */
   readonly heldCancels?: () => Promise<ReadonlyMap<string, HeldCancel>> | null;
   /**
@@ -72,7 +72,7 @@ interface WriterOptions {
    * How many bytes of transactions each delta (incremental snapshot) covers. See shard/deltas.ts.
    */
   readonly stretchBytes?: number;
-  /** Snapshots compress the items that are not done once the whole job has at least this many. */
+  /** Once the job has this many items that are not done, snapshots store them compressed. */
   readonly packedItemsMin?: number;
   /**
    * While this returns false, requests that end an attempt wait, and other requests overtake them
@@ -105,7 +105,7 @@ export interface LedgerOptions extends LedgerView, SelectorOptions, WriterOption
   readonly revision?: number;
   /** The minimum number of transactions between two snapshots of a shard. */
   readonly snapshotEvery?: number;
-  /** The current batching delay for results. */
+  /** How long a result may currently wait so that it can share a transaction with others. */
   readonly batchDelayMs?: () => number;
   /** Whether failures are batched like results. By default they are written at once. */
   readonly batchesFailures?: boolean;
@@ -115,7 +115,7 @@ export interface LedgerOptions extends LedgerView, SelectorOptions, WriterOption
   readonly visibilityTimeoutMs?: number;
 }
 
-/** What the reader of a shard needs. */
+/** The context for reading a shard. */
 export interface ReaderContext {
   readonly ports: LedgerPorts;
   readonly epoch: string;
@@ -135,12 +135,12 @@ export interface ReaderContext {
   onSnapshotLoaded?(before: ShardState, after: ShardState): void;
 }
 
-/** What the writer of a shard needs in addition. */
+/** The context for reading and writing a shard. */
 export interface LedgerContext extends ReaderContext, WriterOptions {
   readonly incarnation: string;
   readonly lockTimeoutMs: number;
   readonly snapshotEvery: number;
-  /** True while no transaction may begin, because the ledger is frozen, stopped or failed. */
+  /** True while no transaction may start, because the ledger is suspended, stopped or failed. */
   halted(): boolean;
   /** Resolves when the batching delay of these requests ends. Returns null if they cannot wait. */
   batchDelay?(queued: readonly Submission[]): Promise<void> | null;

@@ -61,7 +61,10 @@ export interface ListedRun {
 export class Changes {
   /** The per-item decisions for `--rerun changed`. Populated before any input is selected. */
   private readonly verdicts = new Map<string, RerunDecision>();
-  /** The `{#}` of each done item. Filled before any input is selected, in a rerun whose commands use it. */
+  /**
+   * The `{#}` of each done item. Needed only in a rerun whose commands use `{#}`, and populated
+   * before any input is selected.
+   */
   private numbers: Map<string, number> | undefined;
   private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
@@ -74,7 +77,10 @@ export class Changes {
   /** Which results of earlier runs are outdated or lost. Null until they have been read. */
   private earlier: ResultsEvaluation | null = null;
   private owners: DeclaredOwners | undefined;
-  /** Null with `--makes`, and until the results of earlier runs have been read. */
+  /**
+   * Tracks the output files that earlier commands wrote without declaring them. Null with
+   * `--makes`, and until the results of earlier runs have been read.
+   */
   private written: WrittenPaths | null = null;
   private readonly outputs: OutputChanges | undefined;
   /** Some item had started but not finished when this master started. */
@@ -122,7 +128,7 @@ export class Changes {
    */
   rerunRule({ revisions }: JobRevision): Pick<RerunRule, 'verdicts' | 'numbers'> {
     const { options } = this.firstMembership;
-    // An earlier command counts too, because the user may return to it.
+    // Check earlier versions of the command for `{#}` too, because the user may return to one.
     const wasNumbered = revisions.some(({ command }) => command.includes('{#}'));
     if (options.rerun !== undefined && (wasNumbered || usesNumber(options)))
       this.numbers = new Map();
@@ -139,8 +145,8 @@ export class Changes {
     this.wasInterrupted = pending + leased + setAside > 0 && ledger.states().some(hasUnfinished);
     if (reruns) await this.loadRerunDecisions(ledger);
     if (this.numbers === undefined) return;
-    // A done item's `{#}` is only in its completion record. Damaged records are skipped, so that
-    // they cannot block the rerun that replaces them.
+    // A done item's `{#}` is stored only in the ledger record of its last attempt. Damaged records
+    // are skipped, so that they cannot block the rerun that replaces them.
     await visitFinishedItems(this.firstMembership.ports, ledger.states(), ({ ending, state }) => {
       if (state !== null) this.numbers?.set(ending.item, numberIn(ending.result.parameters));
     });
@@ -175,8 +181,8 @@ export class Changes {
   }
 
   /**
-   * Reports the lost and outdated results that this run keeps. The root master calls this once all
-   * inputs are listed.
+   * Reports the lost and outdated results that this run does not recompute. The root master calls
+   * this once all inputs are listed.
    */
   async report(ledger: Ledger, listed: ListedRun): Promise<void> {
     const { options, ports } = this.firstMembership;
@@ -300,7 +306,8 @@ export class Changes {
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
     if (versions === undefined || this.outputs === undefined) return;
     const { paths } = this.earlier;
-    // Paths have been compared only for results of the current command.
+    // Paths were compared only for results of the current command. If no change has been reported,
+    // that covers all results.
     const areCurrent = this.reported.events.size === 0;
     const sample = await samplePaths(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
@@ -376,8 +383,9 @@ export class Changes {
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
     if (options.makes === undefined && this.outputs) this.written = new WrittenPaths(this.outputs);
-    // If this run will execute `--setup`, its programs are compared afterwards, so do not infer
-    // them from earlier results.
+    // If this run will execute `--setup`, the command's programs are compared only after it has
+    // finished. Until then, use those recorded at startup instead of inferring them from earlier
+    // results.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await evaluateResults(ports, ledger.states(), {
       epoch: view.epoch,

@@ -2,9 +2,9 @@
  * Enforces a master's time limit (`maxTime`) by asking the master to leave before the limit is
  * reached. If all masters leave, the job stops [P-179].
  *
- * Guarantee: no item starts once it might not finish in time, and running commands get TERM early
- * enough to use their grace and release their leases. Not guaranteed: that the master exits in time
- * if the file system hangs.
+ * No item starts if it might not finish in time. Running commands get SIGTERM early enough for the
+ * kill grace period to elapse and their leases to be released. The master may still overrun the
+ * limit if the file system hangs.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 import { graceWithin, measuringMs, reserveMs, DurationEstimate } from './rules/deadline.ts';
@@ -18,7 +18,10 @@ const CHECK_MS = 1_000;
 export const wasStoppedByTimeLimit = ({ now }: Pick<MasterControl, 'now'>): boolean =>
   now.reason instanceof TimeUp;
 
-/** See `measuringMs`. */
+/**
+ * How long an exploration may keep measuring coverage after this master starts killing its
+ * commands. See `measuringMs`.
+ */
 export const measuringMsOf = ({ options, control, ports }: Membership): number => {
   const { maxTime, killGraceMs = 0 } = options;
   const leftMs = (control.endsAtMs ?? Infinity) - ports.clock.now();
@@ -33,7 +36,10 @@ export interface TimeLimitedControl {
 const anyOf = (signal: AbortSignal | undefined, own: AbortController): AbortSignal =>
   signal === undefined ? own.signal : AbortSignal.any([signal, own.signal]);
 
-/** Extends `control` so that the time limit aborts first `leave`, then `now`. */
+/**
+ * Adds the time limit to the abort signals in `control`: first `leave`, which stops new items from
+ * starting, then `now`, which kills running commands.
+ */
 export const withTimeLimit = (
   {
     maxTime,

@@ -62,7 +62,7 @@ export const openMasterExploration: CommandCode['openExploration'] = (membership
       offer: async (files, isLast) => {
         const mayOffer = isLast ? mayWrite : mayTakeWork;
         const offered = job.opened?.work.runIf(mayOffer, () => explorer.offer(files));
-        // The work loop reports the failure.
+        // Ignore a rejection here, because the scheduler reports it.
         return (await offered?.catch(handledElsewhere)) ?? false;
       },
     }) ?? null;

@@ -61,9 +61,9 @@ const startRun = async (membership: Membership): Promise<Run> => {
 };
 
 /**
- * `running` is the revision and selection that this master is already working on. If it is null, a
- * new run is started even after a view change, because the original masters may have died before
- * recording their command line.
+ * `running` is the revision and selection that this master is already working on, if any. If it is
+ * null, a new run is started even in a later view, because the masters of the first view may have
+ * died before recording their command line.
  */
 export const openAsRoot = async (
   membership: Membership,
@@ -90,8 +90,9 @@ export const openAsRoot = async (
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
   const { revision, selection } = running ?? (await startRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
-  // Shards can exist without the request log entry that opens the ledger, if their creator died or
-  // that log was lost. Open the ledger in that case too.
+  // A group's ledger is normally opened on demand, by an entry in the request log. The shards can
+  // exist without that entry if their creator died or the log was lost, so open the ledger in that
+  // case too.
   const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
   if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
     await createLedgerOpener(ports, membership.requests).open(job, view.view);

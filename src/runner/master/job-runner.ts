@@ -69,7 +69,8 @@ export class JobRunner implements MemberWork {
     if (kind === 'pause') job.pause();
     if (kind === 'drain') job.opened?.work.drain();
     if (kind === 'kill') job.opened?.work.stopNow();
-    // The ledger is now frozen. Abandon it, or callers waiting for it to load would hang.
+    // After a failure the ledger makes no more progress. Abandon it, or callers waiting for it to
+    // load would hang.
     if (kind === 'fail' && !job.isReady && error !== null) job.opened?.ledger.abandon(error);
   }
 
@@ -110,8 +111,9 @@ export class JobRunner implements MemberWork {
     const { view, rank, peers } = this.membership;
     if (rank === 0) this.job.beginRun();
     this.job.repairLateWrites();
-    // A joiner may have inputs of its own, so it adds everything it finds. With many masters, a
-    // joiner whose input sources match the root master's skips that scan [P-184].
+    // The original masters each add a share of the inputs. A joiner may have inputs of its own, so
+    // it adds everything it finds, unless the job has many masters and its input sources match the
+    // root master's [P-184].
     const { sources } = this.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
     const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));
@@ -130,8 +132,8 @@ export class JobRunner implements MemberWork {
   }
 
   /**
-   * Divides the inputs among the remaining members if a dropped master had not added its share
-   * [P-184].
+   * If a dropped master had not finished adding its share of the inputs, divides the inputs again
+   * among the remaining members [P-184].
    */
   private takeShares(view: View): void {
     const { membership, job } = this;
@@ -203,7 +205,8 @@ export class JobRunner implements MemberWork {
     const asked = control.touch === undefined ? 'on request' : AFTER_TOUCH;
     const cause = timeUp === null ? asked : `in time (${timeUp})`;
     const rest = open === 0 && !this.isIncomplete ? '' : ` ${left}`;
-    // The other masters may have the same time limit, so do not claim that they continue.
+    // At a time limit, the message must not say that the other masters continue, because they may
+    // have the same limit.
     const others = timeUp === null ? '; the others continue' : '';
     const message = kind === 'left' ? `left ${cause}${others}${rest}` : `stopped ${cause} ${left}`;
     return { exitCode: ERRORS.E_INTERRUPTED.exitCode, error: { code: 'E_INTERRUPTED', message } };

@@ -54,7 +54,7 @@ interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
   readonly work: Scheduler;
   readonly corpus: CorpusPort;
-  /** A later view may replace the run. */
+  /** Mutable, because the root master of a later view may start a new run. */
   run: Run;
   /** Null unless the pool can run `Cluster.map` calls. */
   readonly mapCalls: MapCalls | null;
@@ -96,8 +96,8 @@ export class JobWork {
   /** Resolves once the workers can run commands, or at once if they start on demand. */
   private poolReady: Promise<unknown> = Promise.resolve();
   /**
-   * The function through which workers submit inputs. It resolves only once `isReady` is set,
-   * because a shard cannot be written while its log is loading.
+   * Resolves to the function through which an agent's workers submit inputs. It resolves only once
+   * `isReady` is set, because a shard cannot be written while its log is loading.
    */
   private readonly bring = deferred<SubmitInput>();
   private readonly mapsOpen = deferred<MapCalls>();
@@ -106,7 +106,10 @@ export class JobWork {
   private load: Promise<void> | null = null;
   /** Workers that became ready before the ledger was opened. */
   private readonly readyEarly: number[] = [];
-  /** Serial queue of background tasks: fencing, replays and the starts of input scans. */
+  /**
+   * A serial queue of background tasks, such as fencing shards, finishing interrupted commits and
+   * starting input scans.
+   */
   private backgroundTasks: Promise<void> = Promise.resolve();
   private backgroundTaskCount = 0;
   private scans: Scans = NO_SCANS;
@@ -134,7 +137,7 @@ export class JobWork {
     this.notices = new StartNotices(firstMembership);
   }
 
-  /** For callers that run only once the job is open. */
+  /** The open job's components. Throws if the job is not open yet. */
   get parts(): OpenJob {
     invariant(this.opened !== null, 'the job is open');
     return this.opened;
@@ -150,7 +153,8 @@ export class JobWork {
     const master = { epoch: view.epoch, incarnation };
     const begun = attempts && withRetry(ports.directory, () => attempts.begin(master));
     this.poolReady = Promise.all([started, begun]);
-    // `ready` awaits this promise later. An earlier failure takes precedence over its rejection.
+    // Avoid an unhandled rejection. `ready` awaits this promise later, unless something else fails
+    // first.
     this.poolReady.catch(handledElsewhere);
   }
 
@@ -199,7 +203,8 @@ export class JobWork {
     const { options, lateWrites } = this.firstMembership;
     const lease = this.opened?.work.leaseOf(result);
     if (lease === undefined || (options.makes?.length ?? 0) === 0) return;
-    // Merge in the lease, because the ledger drops an item's input fields once it is done.
+    // Take the input's fields from the lease as well, because the ledger drops them once an item is
+    // done.
     lateWrites.add(lease.item, { parent: null, ...this.parts.ledger.item(lease.item), ...lease });
   }
 
@@ -224,8 +229,8 @@ export class JobWork {
     if (this.opened !== null) {
       const isOtherSelection = selection !== this.opened.run.selection;
       this.opened.run = run;
-      // A new root master that had not opened the job before started a new selection. Scan again to
-      // add this master's inputs to it.
+      // The selection changes if a master that had never opened the job becomes root. Scan again to
+      // add this master's inputs to the new selection.
       if (isOtherSelection && this.lifecycle.hasBegun) this.scan({ rank: 0, size: 1 });
       return;
     }
@@ -354,7 +359,9 @@ export class JobWork {
     return recovered;
   }
 
-  /** Called when `view` is proved: moves the ledger into it and resumes work. */
+  /**
+   * Called once the lock is proved in `view`. Switches the ledger to that view and resumes work.
+   */
   resume(view: View, awaitRequests: () => Promise<void>): void {
     const { ledger, work, run, mapCalls, explorer, hybrid } = this.parts;
     const members = view.members.map((member) => member.incarnation);
@@ -371,7 +378,7 @@ export class JobWork {
         await mapCalls.withdrawLeftovers();
         this.mapsOpen.resolve(mapCalls);
       }
-      // Publishes what the masters dropped by this view had committed [P-58].
+      // Publish the results that dropped masters had committed but not published [P-58].
       await work.replayCommitting();
       await explorer?.enterView(members);
       hybrid?.enterView(view);
@@ -417,7 +424,7 @@ export class JobWork {
     void this.opened?.ledger.freeze('view');
   }
 
-  /** Queues a scan that adds a share of the inputs to the ledger. */
+  /** Queues a scan that adds `share`, this master's part of the inputs, to the ledger. */
   scan(share: Share): void {
     this.scans = stepScans(this.scans, 'requested');
     this.queueBackgroundTask(async () => {
@@ -470,7 +477,10 @@ export class JobWork {
     });
   }
 
-  /** Root only: true while the counts still lack inputs that the command line names. */
+  /**
+   * Root only: true while some of the command line's inputs are not yet included in the job's
+   * counts.
+   */
   get isListing(): boolean {
     return this.namesInputs && !this.isListed;
   }
@@ -514,8 +524,8 @@ export class JobWork {
   }
 
   /**
-   * Root only, when no item is left: completes the revision, so that the same `--rerun` starts a new
-   * one [P-160].
+   * Marks the revision as finished, so that repeating the same `--rerun` starts a new one [P-160].
+   * The root master calls this when no items are left.
    */
   async endRun({ ports, view, options, incarnation }: Membership): Promise<void> {
     if (!this.isListed) await this.endListing();

@@ -14,7 +14,10 @@ export interface Membership extends MemberContext {
   readonly ports: MasterPorts;
   readonly control: MasterControl;
   readonly requests: RequestFollower;
-  /** Persists when the master is evicted and rejoins under a new ID. */
+  /**
+   * The items whose killed commands may still write to their output (late-writes.ts). This persists
+   * when the master is evicted and rejoins under a new ID.
+   */
   readonly lateWrites: LateWrites;
 }
 
@@ -33,9 +36,10 @@ export interface MasterControl extends LifecycleControl {
     readonly apply: (job: ListedJob) => Promise<void>;
   };
   /**
-   * @hidden For an in-process program that adds the job's items through stored requests. The
-   *   callback receives a function that applies them directly, without an RPC to the root master.
-   *   If this is set, a new job gets the shard count for a single master.
+   * @hidden For an in-process program that supplies the job's items through `add` requests. The
+   *   callback receives a function that applies stored requests directly, without an RPC to the
+   *   root master. If this is set, a new job does not reserve extra shards for masters that might
+   *   join.
    */
   readonly feeder?: (applyUntil: (position: number) => Promise<void>) => void;
   /**

@@ -84,7 +84,10 @@ export class OverviewWriter {
    */
   private readonly shown = new Map<number, StatusReport>();
   private hasFailed = false;
-  /** The heartbeat interval announced in the overview, and when it last matched the real one. */
+  /**
+   * The heartbeat interval announced in the overview, and when it last equalled the interval
+   * actually in use.
+   */
   private beat = { ms: 0, atMs: Number.NEGATIVE_INFINITY };
 
   constructor(membership: ViewMembership, ledger: Ledger, job: JobStatus) {
@@ -123,7 +126,7 @@ export class OverviewWriter {
     const path = layout.overview(view.epoch, view.view);
     if (this.writer === null) {
       this.writer = directory.createRegister(path, this.line.length);
-      // Removes the overview that a lost root may have left.
+      // Remove the previous view's overview, which remains if its root master died.
       const before = directory.remove(layout.overview(view.epoch, view.view - 1));
       before.catch(ignoreFailure);
     }
@@ -157,7 +160,8 @@ export class OverviewWriter {
   }
 
   /**
-   * The interval to announce. It shrinks only after any sleep begun under the longer one has ended.
+   * The heartbeat interval to announce. A shorter one is announced only after a delay, because
+   * members may still be sleeping for the longer one.
    */
   private beatMs(now: number): number {
     const { beatMs } = memberIntervalsOf(this.membership);

@@ -16,8 +16,8 @@ import { DESPITE_QUIET } from '../../base/ports/log.ts';
 export class StartNotices {
   private readonly firstMembership: Membership;
   /**
-   * The items whose retry delay was stored before this master started, each with the token of its
-   * failed attempt.
+   * The items that were already waiting for a retry when this master started, each with the token
+   * of its failed attempt.
    */
   private stored: ReadonlyMap<string, number> = new Map();
 
@@ -47,7 +47,10 @@ export class StartNotices {
       );
   }
 
-  /** Root only, once a new selection is listed. */
+  /**
+   * Warns about results that an interrupted `--rerun all` did not replace. The root master calls
+   * this once a new selection is listed.
+   */
   async reportAbandonedRerun(ledger: Ledger, { revisions }: JobRevision): Promise<void> {
     const { ports, view } = this.firstMembership;
     const revision = await findAbandonedRevision(ports, view.epoch, revisions);
@@ -58,7 +61,10 @@ export class StartNotices {
     await markReported(ports, view.epoch, revision, kept);
   }
 
-  /** Root only, once all inputs are listed. */
+  /**
+   * Warns about items that are still waiting out a retry delay from an earlier run. The root master
+   * calls this once all inputs are listed.
+   */
   async reportWaits(ledger: Ledger): Promise<void> {
     const { ports, options } = this.firstMembership;
     if (this.stored.size === 0 || options.retryDelaysMs === undefined) return;

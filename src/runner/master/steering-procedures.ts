@@ -1,7 +1,7 @@
 /**
- * The RPC procedures through which the root master handles user requests. A CLI command stores its
- * request itself, then calls `flockstep.request` to get the result. For programs,
- * `flockstep.pause`, `cancel` and `add` perform both steps.
+ * The RPC procedures through which the root master handles user requests. A CLI command appends its
+ * request to the job's request log itself, then calls `flockstep.request` to get the result. For
+ * programs, `flockstep.pause`, `cancel` and `add` perform both steps.
  *
  * Those three have the effect class `outside`, because each execution stores a request. If the root
  * master dies after storing it but before committing the reply, the caller gets the outcome
@@ -65,7 +65,8 @@ interface Root {
 const appliedBy = ({ job }: Root): number | undefined => job.opened?.ledger.selector.applied;
 
 /**
- * The caller's position may not exist, so it is read only after a directory listing confirms it.
+ * Applies the request log up to `position`. The caller may pass a position that does not exist, so
+ * an unknown one is first checked against a directory listing.
  */
 const request = async (root: Root, { position }: ControlRequest): Promise<ProcedureOutcome> => {
   const { ports, requests } = root.membership;
@@ -147,8 +148,8 @@ export const steeringProcedures = (root: Root): Procedure[] => {
   return [
     {
       name: REQUEST_PROCEDURE,
-      // The call only triggers sooner what the root master would do anyway, so it is safe to
-      // repeat.
+      // The root master would apply the request anyway. The call only makes it do so sooner, so it
+      // is safe to repeat.
       effect: 'none',
       checkArguments: createValidator(CONTROL_REQUEST),
       checkResult: createValidator(CONTROL_APPLIED),

@@ -92,8 +92,8 @@ export class Steering {
   }
 
   /**
-   * True shortly after a new request is found, when the CLI command that stored it is likely to
-   * call.
+   * True shortly after a new request is found. The CLI command that stored it is then likely to
+   * make an RPC call for the result.
    */
   get hasNews(): boolean {
     return this.membership.ports.clock.now() - this.newsAtMs < STALL_MS;
@@ -122,8 +122,8 @@ export class Steering {
   }
 
   /**
-   * The root master calls this before any master works in the view. It appends an entry, which
-   * guarantees that it has read the whole log.
+   * The root master calls this before any master works in the view. It appends an `open` entry,
+   * which can succeed only after it has read the whole log.
    */
   async openAsRoot(job: Pick<OpenedView, 'creator' | 'selection'>): Promise<void> {
     const { view, options, ports } = this.membership;
@@ -232,7 +232,8 @@ export class Steering {
     const { stop, end } = this.log;
     const { paused } = this.state;
     const before = this.followed;
-    // A stop also clears a pause, so dispatch it before lifting the pause.
+    // A stop request also clears a pause. Dispatch the stop first, so that no command starts in
+    // between.
     if (stop !== null && opened !== null)
       this.master.dispatch({ kind: 'stop-requested', stopRequest: stop });
     if (this.isBehind) work?.setHold('requests', true);

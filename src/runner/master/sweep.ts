@@ -45,8 +45,8 @@ export interface SweepContext {
 }
 
 /**
- * True if the master that published `frame` was last a member of an earlier view, and is not
- * waiting to join.
+ * True if `frame`, the content of a master's register, shows that the master last belonged to an
+ * earlier view and is not waiting to join.
  */
 export const isOfOlderView = (frame: Frame, view: View): boolean =>
   frame.view > 0 && frame.view < view.view && frame.epoch === view.epoch;
@@ -148,15 +148,15 @@ export class Sweep {
   }
 
   private isGone(register: PeerRegister, now: number): boolean {
-    // A damaged register stays for inspection.
+    // A damaged register is left in place for inspection.
     const frame = unlessFailing(() => register.poll());
     const isPastMember = frame !== null && isOfOlderView(frame, this.context.view);
     return isPastMember && register.silentForMs(now) >= this.graceMs;
   }
 
   /**
-   * Safe, because a master that still requests a past view's lock is evicted or about to change
-   * views [P-57].
+   * Removes the lock files of past views. This is safe, because any master that still uses one has
+   * been evicted or is about to change views [P-57].
    */
   private async sweepLocks(): Promise<void> {
     const { ports, view } = this.context;

@@ -19,8 +19,9 @@ import type { PollHints, ViewWork } from '../../coordinator/lifecycle/work.ts';
 /** Interval between progress events. */
 const PROGRESS_MS = 500;
 /**
- * Interval between checks of one shard for revoked leases, while unstarted items are held [P-59].
- * Started items need no prompt check, because the ledger refuses their commits.
+ * How often to check a shard for revoked leases while this master holds items that it has not
+ * started [P-59]. Running items need no prompt check, because the ledger rejects a commit under a
+ * revoked lease.
  */
 const REVOCATION_CHECK_MS = 2_000;
 const REVOCATION_CHECKS_PER_TTL = 2;

@@ -11,7 +11,10 @@ import { largeViewPollMsOf, memberIntervalsOf } from '../../coordinator/members/
 import type { JobWork } from './job-work.ts';
 import type { ViewParts } from '../../coordinator/lifecycle/work.ts';
 
-/** After this many missed heartbeats, root no longer relies on an owner's report of its shards. */
+/**
+ * After a shard's owner misses this many heartbeats, the root master stops relying on its report
+ * about that shard.
+ */
 const MISSED_BEATS = 2;
 
 export interface WorkPublisherContext extends ViewParts {

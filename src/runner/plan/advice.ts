@@ -19,7 +19,10 @@ export interface TypedLine {
   readonly hasOnly?: boolean;
 }
 
-/** Ends with the options, so that they are easy to copy. */
+/**
+ * Builds the "repeat the command with ..." text. The options come last, so that they are easy to
+ * copy.
+ */
 export const repeatText = ({ purpose, options }: Advice, line: TypedLine): string => {
   if (options.length === 0) return 'repeat the command';
   const isOtherCommand = purpose === 'keep' && line.isSubmitted;
@@ -35,7 +38,10 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
   );
 };
 
-/** One line for each notice. Of the items that the run executes anyway, only edited rows are reported. */
+/**
+ * Formats one warning per notice. Items that this run executes anyway (`waiting`) get a warning
+ * only if they are edited table rows.
+ */
 export const warningsOfRun = (
   notices: readonly PlanNotice[],
   line: TypedLine & { readonly isRunning: boolean },

@@ -42,7 +42,10 @@ export interface PlanNotice {
 }
 
 export interface NoticeOptions {
-  /** False for a job that takes neither `--only` nor `--touch`, such as one with `--watch`. */
+  /**
+   * Whether the advice may use `--only` and `--touch`. False for jobs that support neither, such as
+   * those with `--watch`.
+   */
   readonly mayName: boolean;
   /**
    * What a read-only command such as `status` may have missed: new input files, or changes to large
@@ -76,8 +79,8 @@ const needsNotice = ({ state, reasons, remedies }: ItemPlan): boolean => {
 };
 
 /**
- * Items with an additional change get a separate notice, so that the user does not accept that
- * change unknowingly.
+ * Groups items by all of their reasons. An item with an additional change thus gets a separate
+ * notice, so that the user does not accept that change unknowingly.
  */
 const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
   JSON.stringify([
@@ -144,7 +147,10 @@ const adviceWithOnly = (
   return { purpose, options: named };
 };
 
-/** `totals` counts the items of the whole selection that have each remedy. */
+/**
+ * Builds the advice for one group. `totals` gives, for each remedy (such as `--touch`), how many
+ * selected items it would affect.
+ */
 const adviceFor = (
   group: Group,
   totals: ReadonlyMap<Remedy, number>,

@@ -34,7 +34,10 @@ export type Remedy =
   /** `--touch` accepts the result. For 'touch-only', the item must also be named with `--only`. */
   | 'touch'
   | 'touch-only'
-  /** `--touch` takes the declared paths as the result, provided that they all exist. */
+  /**
+   * `--touch` accepts the existing `--makes` paths as the result, provided that none is missing.
+   * For 'adopt-only', the item must also be named with `--only`.
+   */
   | 'adopt'
   | 'adopt-only';
 
@@ -60,7 +63,7 @@ export interface PlanFacts extends FinishedFacts, Pick<JobRevision, 'revisions'>
   readonly states: readonly ShardState[];
   readonly predecessors: ReadonlyMap<string, Predecessor>;
   readonly inputs?: ReadonlyMap<string, InputChange>;
-  /** The `--with` paths that differ from those of the predecessors. */
+  /** The `--with` paths that have changed since the predecessors ran. */
   readonly shared?: readonly string[];
 }
 
@@ -184,7 +187,8 @@ const planOfSuccessor = (
   // damaged it.
   if (wasStarted(state) && hasUndeclaredOutput(predecessor.result, predecessor.state))
     reasons.push(INTERRUPTED_ATTEMPT);
-  // Another tool may already have written the paths of the new version.
+  // The new version's `--makes` paths may already exist, written by another tool, in which case
+  // `--touch` can adopt them.
   const mayAdopt = !wasStarted(state) && declaresPaths(facts) && hasReason(reasons, 'other-paths');
   return {
     state: 'waiting',

@@ -16,9 +16,9 @@ export const ACCEPTED_BY = {
   input: 'touch-only',
   /** A `--with` path. */
   shared: 'touch-only',
-  /** The cells of a row that has kept its name. */
+  /** A table row's cells have changed, but its name has not. */
   columns: 'touch-only',
-  /** The declared output is the result of another version of the same input. */
+  /** The `--makes` paths currently hold the output for a different version of the same input. */
   'other-version': 'touch-only',
   /** A row was edited in a job without `--name`, so its item's name changed too. */
   renamed: null,

@@ -37,7 +37,10 @@ export interface Predecessor {
 export const inputIdentity = ({ name, origin, byName }: InputFacts): string | null =>
   (byName === true ? name : (origin ?? name)) ?? null;
 
-/** Returns a test of whether the run that created a selection had `--with`. */
+/**
+ * Returns a predicate that takes a selection number and checks whether that selection's run used
+ * `--with`.
+ */
 const withOptionTest = (
   { directory }: ReadPorts,
   epoch: string,

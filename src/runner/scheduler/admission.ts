@@ -1,12 +1,13 @@
 /**
  * Admits items according to their individual CPU, memory and GPU requirements [P-168].
  *
- * A master claims, in order, the items that fit its total capacity, and stops at the first that
- * must wait for running commands. Smaller items do not overtake that item, so it cannot starve, and
- * it stays pending for any master that has room sooner.
+ * A master claims items in order, skipping any that exceed its total capacity. It stops at the
+ * first item that must wait for running commands to free resources. Smaller items do not overtake
+ * that item, so it cannot starve. It also stays unclaimed, so any master that has room sooner can
+ * take it.
  *
- * An item that fits on no member stays pending while other commands run, because a larger host may
- * still join. After that, it fails.
+ * An item that is too large for every member stays pending while other commands run, because a
+ * larger host may still join. After that, it fails.
  */
 import type { ClaimLimits } from '../ledger/claims.ts';
 import { loadOf, takeDevices } from './rules/device-shares.ts';
@@ -35,7 +36,7 @@ const NO_VALUES: Parameters = [];
  * first.
  */
 const NO_ROOM_MS = 1_000;
-/** The interval of the search for items that no member can hold. */
+/** How often to search for items that are too large for every member. */
 const SEARCH_MS = 250;
 const FAILED_AT_ONCE = 256;
 
@@ -92,7 +93,10 @@ export class ResourceAdmission implements ClaimLimits {
     return raisedNeeds(needs, exhausted?.memory);
   }
 
-  /** The resources that an item consumes from this master's share, excluding GPUs. */
+  /**
+   * The CPUs and memory to deduct for an item. CPUs are capped at this master's share of the host,
+   * and GPUs are tracked separately in `loads`.
+   */
   private chargeOf(item: Item): Resources {
     const needs = this.needsOf(item);
     return { ...needs, cpus: Math.min(needs.cpus, this.share.cpus), gpus: 0 };
@@ -164,8 +168,8 @@ export class ResourceAdmission implements ClaimLimits {
       ? takeDevices(this.loads, this.needsOf(lease).gpus)
       : null;
     if (devices === null) {
-      // Pause claiming, because a claim planned before this lease's release is written would take
-      // the same item again.
+      // Pause claiming. Otherwise the next claim could take the same item again as soon as this
+      // lease is released.
       this.fullUntilMs = this.context.clock.now() + NO_ROOM_MS;
       return false;
     }

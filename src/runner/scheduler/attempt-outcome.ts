@@ -3,7 +3,8 @@
  * failed, or replaced because its input changed. It also counts and reports the outcome. retry.ts
  * decides whether a failed item is retried, and runner/commit/commit.ts makes the outcome durable.
  *
- * A stage is the attempt's private directory, which holds {out} and long output.
+ * A stage is the attempt's private directory. It holds {out}, and any stdout or stderr that is too
+ * long to store inline.
  */
 import { hasSpool, type CommittableAttempt, type CommitPath } from '../commit/commit.ts';
 import { FlockstepError, NO_SPACE_ERRNOS, boundedText } from '../../base/errors/errors.ts';
@@ -45,7 +46,7 @@ interface Parts {
   readonly commit: CommitPath;
   readonly status: WorkStatus;
   readonly counters: WorkCounters;
-  /** Each attempt has an {out} directory. */
+  /** Whether each attempt has an {out} directory. */
   readonly needsOut: boolean;
   readonly interruptions: Interruptions;
   readonly isDraining: () => boolean;
@@ -87,9 +88,9 @@ export class AttemptOutcome {
   }
 
   /**
-   * Adds the content that this host finds under the item's name as a new item. Other hosts may
-   * still see only the old content, so the old item is withdrawn only when no member sees it.
-   * Otherwise two hosts could withdraw both.
+   * Handles an input whose content has changed, by adding the new content as a new item. The old
+   * item is withdrawn only once no member sees the old content. Otherwise two hosts that see
+   * different versions could each withdraw the other's item.
    */
   async replace(lease: Lease, changed: FoundInput): Promise<void> {
     const { ledger, corpus } = this.context;
@@ -145,7 +146,7 @@ export class AttemptOutcome {
     let files: OutputFile[] = [];
     if (this.parts.needsOut) {
       const inventory = await corpus.inventory(lease.item, lease.token);
-      // Checked after the listing, so that a removal during it is noticed too.
+      // Check this after listing {out}, so that a removal during the listing is detected too.
       if (await this.isStageLost(lease)) return this.runAgain(lease, result);
       result = withDirectories(result, inventory);
       if ('refused' in inventory) {
@@ -166,7 +167,8 @@ export class AttemptOutcome {
     const outcome = await this.parts.commit.success(attempt, files);
     if ('lost' in outcome) return this.releaseAttempt(lease, result);
     if (!('changed' in outcome)) return this.account(lease, outcome);
-    // A stage without {out} holds only long output, which the command cannot have changed.
+    // The staged files changed before the commit. Without {out}, the stage holds only captured
+    // output, so the command cannot be to blame.
     if (!this.parts.needsOut || (await this.isStageLost(lease)))
       return this.runAgain(lease, result);
     return this.fail(lease, outcome.changed, { final: false, result });
@@ -243,8 +245,8 @@ export class AttemptOutcome {
     interrupted?: Interruption,
   ): Promise<void> {
     const { ledger, pool } = this.context;
-    // Only a queuing pool guarantees that a released item never started. An agent's program may
-    // release an item at any time.
+    // A released item is known to be unstarted only if the pool queues assignments, and so returned
+    // it from a queue. An agent's program may release an item at any time.
     const isUnstarted = result?.released === true && pool.queuesAssignments === true;
     await (isUnstarted ? ledger.releaseUnstarted(lease) : ledger.release(lease, interrupted));
     await this.reportSettlement(lease, 'released');
@@ -264,9 +266,10 @@ export class AttemptOutcome {
   }
 
   /**
-   * Handles an exploration's execution that outlasts a whole run, which is not a failure. The input
-   * is retried, because the next run may have more time. The last allowed overrun is treated as a
-   * timeout [P-169].
+   * Handles an overrun in an exploration: the executor was still running at the master's time
+   * limit, despite having nearly the whole run. This is not a failure. The input is retried,
+   * because the next run may have more time. The last overrun that `--max-interruptions` allows is
+   * treated as a timeout [P-169].
    */
   private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
@@ -305,7 +308,7 @@ export class AttemptOutcome {
     return { lease, result, summary, hasStage: this.hasStage(result), needsRecord };
   }
 
-  /** The placeholder attempt of an item for which no command has ended. */
+  /** A dummy attempt, for recording the failure of an item without a command result. */
   private emptyAttempt(lease: Lease, needsRecord: boolean, worker = 1): CommittableAttempt {
     const startedAt = Math.round(this.context.clock.wall());
     const attempt = this.attemptOf(lease, { ...noResult(lease, worker), startedAt }, needsRecord);
@@ -381,7 +384,10 @@ export class AttemptOutcome {
     await this.reportSettlement(lease, moved.ok ? 'retried' : 'stale');
   }
 
-  /** Permanently fails an item whose master died every time that the item ran alone. */
+  /**
+   * Permanently fails an item that appears to crash its master: the master died repeatedly while
+   * running only this item.
+   */
   async failAfterLosses(lease: Lease, losses: number, worker: number): Promise<void> {
     const reason = `its master died ${losses} time${losses === 1 ? '' : 's'}`;
     const attempt = this.emptyAttempt(lease, true, worker);

@@ -23,7 +23,8 @@ import type { RunningAttempt } from './workload.ts';
 import { onFailure } from '../../base/errors/expected-failures.ts';
 
 /**
- * How often a lease that is waiting for its turn to start checks for a stop, pause or cancellation.
+ * When command starts are staggered, how often a lease that is waiting its turn checks for a stop,
+ * pause or cancellation.
  */
 const TURN_POLL_MS = 250;
 
@@ -97,11 +98,13 @@ export class AttemptStart {
     const { findDamage, edited } = laidOut && 'findDamage' in laidOut ? laidOut : {};
     const { findMade, recordEnd } = prepared && 'findMade' in prepared ? prepared : {};
     this.parts.contents.prefetch(this.parts.queue.leases.slice(0, pool.size));
-    // A command must not start under a lease that may have expired. Any file call can hang for
-    // longer than that takes, so `awaitMayStart` runs both before and after the file calls in
-    // `begin`. Even then, a synchronous file call for another item may block the event loop before
-    // this function resumes. The loop condition therefore checks once more for missed heartbeats,
-    // and nothing is awaited between that check and the assignment.
+    // A command must not start if this master may have been evicted, and so lost the lease. Any
+    // file call can hang for long enough to cause that, so `awaitMayStart` runs both before and
+    // after the file calls in `begin`.
+    //
+    // Even then, a synchronous file call for another item may block the event loop before this
+    // function resumes. The loop condition therefore checks once more for missed heartbeats, and
+    // nothing is awaited between that check and the assignment.
     let dependenciesAtEnd: RunningAttempt['dependenciesAtEnd'];
     const { turns } = this.parts.slots;
     do {
@@ -143,7 +146,8 @@ export class AttemptStart {
   ): Promise<PreparedPaths | null | undefined> {
     const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
     if (options.makes === undefined) return undefined;
-    // Wait for the turn first, so that the old output stays until the command is about to start.
+    // Wait for this lease's turn to start first, so that the old output stays in place until the
+    // command is about to run.
     const { turns } = this.parts.slots;
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: itemContentOf(lease), path, shared, out };

@@ -17,7 +17,7 @@ import {
   exitStatusText,
 } from '../../base/records/items/failure-reasons.ts';
 
-/** Counts the events of this master only, each once. */
+/** This master's own event counts. */
 export interface WorkCounters {
   attempts: number;
   published: number;
@@ -90,8 +90,8 @@ const isEndedSearch = (
 ): boolean => feedback && result.timedOut && hasProcessEnded(result);
 
 /**
- * The limit at which the command was killed, if any, for a result that `failureOf` treats as a
- * success.
+ * For a result that `failureOf` treats as a success, returns the limit (time or memory) for which
+ * the command was killed, if any.
  */
 export const limitReached = (
   result: CommandResult,
@@ -158,7 +158,7 @@ const EMPTY_STREAM: StreamDigest = {
   truncated: false,
 };
 
-/** The placeholder result of an item for which no command has ended. */
+/** A dummy result, for an item that fails without a command having finished. */
 export const noResult = (
   { item, token }: Pick<Lease, 'item' | 'token'>,
   worker: number,

@@ -38,7 +38,10 @@ export class Backlog {
   private bytes = 0;
   private count = 0;
   private readonly withStoringSlot = limitTo(STORING_MAX);
-  /** The failures since the proof was last valid, which the ledger cannot count yet. */
+  /**
+   * The failures that occurred since the lock proof was last valid. They cannot be written to the
+   * ledger yet.
+   */
   private uncounted = { quickInARow: 0, hasFinal: false };
 
   constructor(context: BacklogContext) {

@@ -1,6 +1,6 @@
 /**
- * The scheduler's hooks for an exploration. Each attempt's {out} is local to this host. The attempt
- * holds on to its worker while its children are evaluated, so that the worker's next item can be
+ * The scheduler's hooks for an exploration. Each attempt's {out} is local to this host. An attempt
+ * occupies its worker until its children have been evaluated, so that the worker's next item can be
  * one of them.
  */
 import { hasSpool } from '../commit/commit.ts';
@@ -84,7 +84,8 @@ export class Exploration implements Workload {
   }
 
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void> {
-    // Long output is synced before its result is submitted, and the next claim need not wait for that.
+    // Output that was spooled to a file must be synced before the result is submitted. Do not make
+    // the next claim wait for that.
     if (hasSpool(result)) return store();
     this.unsubmitted.set(lease.item, this.unsubmitted.get(lease.item) ?? deferred());
     return store().finally(() => this.noteSubmitted(lease));

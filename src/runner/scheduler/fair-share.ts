@@ -8,7 +8,7 @@
 import type { Clock } from '../../base/ports/clock.ts';
 
 const WAIT_MS_MAX = 2_000;
-/** The wait may cost this fraction of a command's usual duration. */
+/** The wait is at most this fraction of a command's usual duration. */
 const WAIT_SHARE = 1 / 8;
 /** Shorter waits are skipped, because no other master could claim an item in that time. */
 const WAIT_MS_MIN = 250;

@@ -23,9 +23,9 @@ const mayMeanOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 
 /**
- * Returns the line that reports a full disk, or null if there is none or it cannot refer to {out}.
- * Programs report the same error for /tmp, /dev/shm and semaphores, and one such item must not stop
- * every run of its job.
+ * Returns the stderr line that reports a full disk, or null if there is none or it cannot refer to
+ * {out}. Programs report the same error for /tmp, /dev/shm and semaphores. Those cases must be
+ * excluded, because a full disk stops the job, and a single such item would stop every run.
  */
 export const fullDiskLineOf = async (
   result: CommandResult,

@@ -68,23 +68,24 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  */
 export const IMPORT_BATCH_SIZE = 1024;
 /**
- * The minimum length of a list of values that later runs may reselect as a whole, without scanning
- * it. Doing so makes the job require the format capability `kept-pending`, which is not worthwhile
- * for a shorter list that is scanned in about a second.
+ * A list of at least this many values can be reselected as a whole by later runs, without scanning
+ * it. That makes the job unreadable for releases without the `kept-pending` format extension, which
+ * is not worthwhile for a shorter list that is scanned in about a second.
  */
 export const LONG_LIST_MIN = 10_000;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;
 /**
- * Masters without a share wait for a number of these intervals, staggered by rank, before they read
- * every shard. Root may publish a matching listing meanwhile, which makes the read unnecessary.
+ * If its listing differs from root's, a master without a share waits for several of these intervals
+ * (more for higher ranks) before it reads every shard. Root may publish a matching listing
+ * meanwhile, which makes the read unnecessary.
  */
 const TURN_MS = 500;
 const TURNS_FOR_ROOT = 8;
 /**
- * After this time, the files that a watched directory held at the start are stable and have been
- * found.
+ * The time that it takes to find all the files initially present in a watched directory, including
+ * the wait for them to stop changing.
  */
 const WATCHED_MS = 2_000;
 
@@ -124,8 +125,8 @@ export class InputImport {
    */
   wasCutShort = false;
   /**
-   * The number of items at the last poll, and the time since which no item has been added or
-   * unfinished.
+   * The number of items at the last poll, and when the job last gained an item or had an unfinished
+   * one.
    */
   private quiet = { items: -1, sinceMs: 0 };
 
@@ -330,12 +331,15 @@ export class InputImport {
     const { found, added, hasScanned } = this;
     this.hasScanned = true;
     if (hasScanned || rank >= size || this.scanAbort.signal.aborted) return;
-    // The listing of a shared scan is not published if inputs were rejected, because another host
-    // may be able to read them.
+    // If the scan is divided among masters and this one rejected inputs, do not publish its
+    // listing. The others then check for missing inputs, and may be able to read those.
     if (size === 1 || this.refused.size === 0) this.listing = { names, shares: size, found, added };
   }
 
-  /** A watching scan rereads `rank` and `size`, so changing them switches it to another share. */
+  /**
+   * Under `--watch`, the scan runs indefinitely and rereads `scan.rank` and `scan.size`, so
+   * mutating them switches it to another share.
+   */
   private async scanShare(
     scan: Omit<ScanShare, 'rank' | 'size'> & {
       rank: number;
@@ -501,9 +505,9 @@ export class InputImport {
 }
 
 /**
- * Splits a batch by shard, so that the masters of a large view write to different shards at each
- * moment. A master that wrote to all at once would hold their locks while it reads all their logs,
- * and no other master could claim an item meanwhile.
+ * With many masters, splits a batch by shard, so that different masters write to different shards
+ * at any moment. Writing to all shards at once would hold all their locks while their logs are
+ * read, and no other master could claim an item meanwhile.
  */
 const inWritingOrder = (
   items: readonly NewItem[],

@@ -82,7 +82,7 @@ export class MapCalls {
       return state !== null && hasResult(state);
     };
     const reused = isResumed ? items.filter(isStored).length : 0;
-    // If this run has started a new selection, the finished calls are added to it too.
+    // Include the finished calls, so that they become part of this run's selection.
     await this.write(async () => {
       const others = ledger.selector.noteKept(items);
       await Promise.all([ledger.add(others), ledger.selector.kept.write()]);
@@ -121,8 +121,8 @@ export class MapCalls {
   }
 
   /**
-   * Withdraws a call that is pending or failed in an earlier run. Does nothing if another attempt
-   * has started meanwhile.
+   * Withdraws a call if it is pending, or if it failed in an earlier run. Does nothing if another
+   * attempt has started meanwhile.
    */
   private async withdraw(item: string): Promise<void> {
     const { ledger, corpus } = this.context;

@@ -35,8 +35,8 @@ interface OpenCall {
   readonly index: number;
   readonly item: NewItem;
   /**
-   * Tracks the wait for the files of an outcome to become visible on this host. `ending` identifies
-   * the outcome by the item's phase and lease token.
+   * Tracks the wait for the files of an outcome to become visible on this host. The outcome is
+   * identified by the item's phase and lease token.
    */
   unseen?: { readonly ending: string; readonly sinceMs: number; dueMs: number };
   wasRepeated?: true;

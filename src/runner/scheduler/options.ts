@@ -49,7 +49,10 @@ export interface TaskOptions {
   readonly inherited?: ReadonlySet<string>;
   /** Creates an item from each file that a command leaves in `{out}`. Default: false. */
   readonly feedback: boolean;
-  /** Selects which of those files become items, as `flockstep explore` does. It requires `feedback`. */
+  /**
+   * Selects which files in `{out}` become items, as `flockstep explore` does. It requires
+   * `feedback`.
+   */
   readonly explore?: ExploreOptions;
   /** The time limit of one attempt. Default: 0, which means no limit. */
   readonly timeoutMs: number;

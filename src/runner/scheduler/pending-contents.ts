@@ -19,7 +19,8 @@ import type { WorkContext } from './context.ts';
 const POLL_MS_MIN = 50;
 const POLL_MS_MAX = 1_000;
 /**
- * With this many waiting leases the master stops claiming, because other hosts may see the inputs.
+ * The master stops claiming once this many leases are waiting. That leaves the remaining items to
+ * other hosts, which may already see their inputs.
  */
 const WAITING_MAX = 256;
 

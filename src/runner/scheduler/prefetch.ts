@@ -19,8 +19,8 @@ const CLAIMS_COVERED = 4;
 const CLAIM_SHARE = 1 / 100;
 const LEASES_MAX = 256;
 /**
- * Limits the queue at the start, because a few results are a poor estimate of how long the other
- * commands take.
+ * Limits prefetching to this many leases per finished command, because the first few durations are
+ * a poor estimate of the rest.
  */
 const LEASES_PER_RESULT = 16;
 /**

@@ -17,8 +17,8 @@ export interface Retry {
   /** 0 if the next attempt need not wait. */
   readonly delayMs: number;
   /**
-   * How many memory and time limits the item has exceeded so far. Present only if the next attempt
-   * moves on to the next limit.
+   * How many values in each list of limits the item has exceeded so far. Present only if the next
+   * attempt moves on to the next value.
    */
   readonly exhausted?: NonNullable<Lease['exhausted']>;
 }

@@ -3,9 +3,9 @@
  * one that counts. An earlier version that failed, such as a partial upload, is withdrawn. If a
  * file reverts to an earlier version, that version runs again.
  *
- * A command that writes to its own input would cause an endless loop, and the writer of a file
- * cannot be identified. Changes that occur during or just after a command on that file are
- * therefore run only a few times in a row.
+ * A command that writes to its own input would cause an endless loop, and there is no way to
+ * identify who wrote a file. So if a file keeps changing during or just after its own command, it
+ * is rerun only a few times in a row.
  */
 import type { Ledger } from '../ledger/ledger.ts';
 import type { TakenLease } from '../ledger/rules/lease.ts';
@@ -144,16 +144,16 @@ export class RewrittenInputs {
     const key = selector.keyOf(item);
     const known = selector.stateOf(key);
     if (known === undefined) return 0;
-    // At a file's first change, `latest` has no entry for it. The previous version is then the only
-    // one in the selection.
+    // On a file's first change, `latest` has no entry for it yet. Its previous version is then the
+    // one in the current selection.
     const isUnchanged =
       before === undefined ? isSelected(known, selector.selection) : selector.keyOf(before) === key;
     return isUnchanged ? 0 : (await selector.repeat(item)).again;
   }
 
   /**
-   * Ends the retry delays of superseded versions. Such a version is withdrawn only after an attempt
-   * finds the file replaced, or after it fails permanently.
+   * Cancels the retry delays of superseded versions, so that they are withdrawn promptly. That
+   * happens only when an attempt finds the file replaced, or fails permanently.
    */
   private endSupersededRetryDelays(): void {
     const { claims, selector } = this.ledger;

@@ -49,8 +49,8 @@ export class WorkerSlots {
   }
 
   /**
-   * True if workers request each item explicitly. A worker that is ready now may then never request
-   * another.
+   * True if workers request each item explicitly. Leases must not be prefetched then, because a
+   * worker may never request another item.
    */
   get areOnRequest(): boolean {
     return this.context.pool.takesNoneAhead === true;
@@ -103,9 +103,9 @@ export class WorkerSlots {
   }
 
   /**
-   * True if the master keeps the lease of an assignment that a worker returns unstarted. With a
-   * single master, no other could run the item, and keeping the lease preserves the item's place in
-   * the order.
+   * True if the master keeps the lease when a worker returns an assignment unstarted. It does so if
+   * it is the only master: releasing the lease would gain nothing, and the item would lose its
+   * place in the order.
    */
   get keepsReturned(): boolean {
     return this.isQueuing && this.context.masters() === 1;

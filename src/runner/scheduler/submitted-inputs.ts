@@ -12,8 +12,8 @@ type Context = Pick<WorkContext, 'corpus' | 'ledger' | 'clock' | 'epoch'> & {
 };
 
 /**
- * Withdraws a failed item that new content has replaced under the same name, as happens for a
- * corrected input file.
+ * Withdraws a failed item after the program has submitted new content under the same name.
+ * Corrected input files are treated in the same way.
  */
 const withdrawIfFailed = async (
   { corpus, ledger }: Context,

@@ -2,8 +2,8 @@
  * Decides whether so many items have failed that the job must stop early (`--max-failures`).
  *
  * An item counts as failed only after its last attempt, so with a limit the scheduler claims
- * retries before new items. A retry may be delayed, and a broken command would meanwhile run on all
- * other items. `holdsNewItems` prevents that.
+ * retries before new items. While those retries wait out `--retry-delay`, a broken command could
+ * still run on all other items. `holdsNewItems` prevents that.
  */
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -58,10 +58,11 @@ export class TooManyFailures {
   }
 
   /**
-   * Whether retries must run early to enforce the limit. With a percentage limit, early retries
-   * would make a few bad items at the start a large percentage of the finished items. So once a
-   * command has succeeded, retries run early only if there are enough of them to reach that
-   * percentage of all items.
+   * Whether retries must run before new items in order to enforce the limit.
+   *
+   * A percentage limit needs care: retrying a few bad items at the start would make them a large
+   * percentage of the finished items, and stop the job. So once any command has succeeded, retries
+   * get priority only if there are enough of them to reach that percentage of all items.
    */
   private get needsRetries(): boolean {
     const { ledger, limit } = this;

@@ -21,7 +21,7 @@ const BETWEEN_MS = 1_000;
 type Item = Pick<Lease, 'item' | 'name'>;
 type Failure = StatusReport['failures'][number];
 
-/** The id prefix that `logs` accepts, and the name for display. */
+/** A prefix of the item's ID, which `flockstep logs` accepts, and its name for display. */
 const labelOf = ({ item, name }: Item): { readonly item: string; readonly name: string } => ({
   item: item.slice(0, ITEM_CHARACTERS),
   name: truncateToJsonBytes(name ?? '', NAME_BYTES_MAX, 'end'),

@@ -157,8 +157,8 @@ export class Scheduler {
     this.fairShare = new FairShare({
       clock: context.clock,
       workers: context.pool.size,
-      // Reserve no items for other masters if workers request items explicitly, because they may
-      // never be requested there.
+      // If workers request items explicitly, act as the only master and leave no items to the
+      // others, whose workers may never request them.
       masters: () => (this.slots.areOnRequest ? 1 : masters()),
       open: () => context.ledger.owners.openCount(),
       commandMs: () => this.prefetch.commandMs,

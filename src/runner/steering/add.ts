@@ -79,10 +79,10 @@ export const applyAdd = async (
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
   const { items, kept } = await readAddedList(ports, run.epoch, addition);
-  // `kept` lists completed Python calls whose results are reused. Such calls produce no further
-  // items, so they can be selected even without `selectsDone`. The exception is a request that also
-  // targets the future selection of queued batch jobs, because the calls then belong only to that
-  // selection.
+  // `kept` lists completed calls of the Python executor whose results are reused. Such calls
+  // produce no further items, so they can be selected even without `selectsDone`. However, if the
+  // request also names a future selection that queued batch jobs will start, the calls belong only
+  // to that one and are not selected here.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
     await selectReused(selector, kept);
@@ -93,8 +93,8 @@ export const applyAdd = async (
     items.map(({ item }) => item),
   );
   // An input with the same content as another item may need a separate key (a twin key). That is
-  // known only after the shard of the content has been read, and the twin key may be in another
-  // shard, which must be fenced too.
+  // known only after the call above has read the shard for that content. The twin key may belong to
+  // a different shard, which must be prepared in the same way.
   const twins = items
     .map((item) => selector.keyOf(item))
     .filter((key, at) => key !== items[at]?.item);

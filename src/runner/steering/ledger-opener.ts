@@ -2,9 +2,10 @@
  * Creates the ledger of a job that started without one, by appending an `open` entry to the request
  * log [P-321].
  *
- * Root also appends an entry for each new view, so the log orders the two events. If the ledger is
- * opened first, the members of the new view see that entry and fence the shards against older
- * writers. If root's entry comes first, no master of an earlier view ever writes to the ledger.
+ * This can race with a view change. The root master also appends an entry for each new view, so the
+ * log decides which came first. If the ledger was opened first, the members of the new view see
+ * that entry and fence the shards against older writers. If the view came first, no master of an
+ * earlier view ever writes to the ledger.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';

@@ -58,7 +58,8 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
 
 /**
  * Reads an entry, or returns null if it is still missing after the time allowed for it to become
- * visible. That means a user removed a damaged entry, as the error message for one advises.
+ * visible. A missing entry was presumably removed by a user, which is what the error message for a
+ * damaged entry advises.
  */
 const readUnlessMoved = async (
   ports: LogPorts,
@@ -192,9 +193,9 @@ export interface AppendOptions {
    */
   readonly isForUser?: boolean;
   /**
-   * The last position that the ledger has applied. If a user removed entries up to that position,
-   * filler entries replace them, because the ledger would reject a request that reused an applied
-   * position.
+   * The last position that the ledger has applied. If the log ends before it because a user removed
+   * entries, the gap is padded with no-op entries. The ledger would reject a new request at a
+   * position that it has already applied.
    */
   readonly applied?: number | undefined;
 }

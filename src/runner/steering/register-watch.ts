@@ -2,9 +2,9 @@
  * Lets a process outside a job decide whether a master is alive, by watching its register: the
  * state file that the master rewrites on each heartbeat.
  *
- * Silence is measured on this host's monotonic clock. Silence before the watch started counts only
- * if a single clock sets all file times, and is then the age of the register's last write by that
- * clock.
+ * Silence, the time without a heartbeat, is measured on this host's monotonic clock. The register's
+ * age at the start of the watch is added to it, but only on file systems where a single clock sets
+ * all file times.
  *
  * Guarantee: a file left by a dead master never makes it appear alive, whatever the file contains.
  */
@@ -25,8 +25,8 @@ const VISIBILITY_MS = 5_000;
 /** On an overloaded machine, a live master may write nothing for this long. */
 export const BUSY_MS = 8_000;
 /**
- * A process must stay stopped for this long to count as silent, because a debugger also stops it
- * briefly.
+ * A process must stay suspended (as by SIGSTOP) for this long to count as silent, because a
+ * debugger also suspends it briefly.
  */
 const STOPPED_MS = 200;
 /**
@@ -77,7 +77,7 @@ export class RegisterWatch {
   readonly register: PeerRegister;
   /** The result of the last poll. */
   liveness: Liveness = 'unknown';
-  /** True if the process is on this host, and was stopped at every poll. */
+  /** True if the process is on this host, and was suspended at every poll. */
   isStopped = true;
   private readonly ports: LivenessPorts;
   private readonly ttlMs: number | undefined;

@@ -64,7 +64,10 @@ export const storeCancel = (
 ): Promise<Appended> =>
   store(ports, epoch, () => ({ request: { kind: 'cancel', items: [...items] } }), applied);
 
-/** Like `storeCancel`, and also cancels the items with these names when a master lists them. */
+/**
+ * Like `storeCancel`, but also takes the `names` of inputs that are not in the ledger yet. Each is
+ * cancelled when a master finds it.
+ */
 export const storeHeldCancel = async (
   ports: WritingPorts,
   epoch: string,
@@ -78,8 +81,8 @@ export const storeHeldCancel = async (
 
 /**
  * Stores a request to retry all failed items. It refers to the last selection whose inputs were
- * fully listed, because a run that is still listing has set aside failed items that it may yet
- * select.
+ * fully listed, because the selection of a run that is still listing may not include all the failed
+ * items yet.
  */
 export const storeRetry = async (
   ports: WritingPorts,
@@ -100,7 +103,7 @@ export interface AddOptions {
   readonly applied?: number | undefined;
 }
 
-/** Adds the items of a list that is stored already. */
+/** Stores an `add` request for a list that `storeAddition` has already written. */
 export const storeAddOfList = async (
   ports: WritingPorts,
   epoch: string,

@@ -26,8 +26,8 @@ export interface SteeredLedger {
   readonly selector: Selector;
   readonly results: Pick<ResultPort, 'supersede'>;
   /**
-   * Whether `add` may select items that already have a result. False if the items derived from
-   * their output, which would have to be selected too, are unknown.
+   * Whether `add` may select items that already have a result. With `--feedback`, the items created
+   * from their output must be selected too, so this is false if the caller cannot look those up.
    */
   readonly selectsDone: boolean;
   /**
@@ -152,8 +152,8 @@ export const openStoredTarget = async (
     selector,
     results,
     selectsDone: false,
-    // An item cancelled during a rerun still has the record of its previous result, which is
-    // superseded unless the ledger retains it.
+    // An item cancelled during a rerun still has its previous result in the output directory.
+    // Remove that result, unless the ledger marks it as retained.
     onCancelled: async (item) => {
       const { grants = 0, retains = false } = selector.stateOf(item) ?? {};
       if (!retains) await results.supersede?.(item, grants);

@@ -66,7 +66,7 @@ export interface LyingMount {
 /** A compiled FUSE file system with faulty locks and stale caches. Each mount acts as a host. */
 export interface LyingFileSystem {
   mount(options: {
-    /** The directory that all mounts show. */
+    /** The real directory that backs all the mounts. */
     readonly backing: string;
     /** The mount point: an empty directory that is not below `backing`. */
     readonly point: string;

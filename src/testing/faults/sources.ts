@@ -11,7 +11,7 @@ const compilerOf = (): string => process.env['CC'] ?? 'cc';
 
 export const hasCompiler = (): boolean => spawnSync(compilerOf(), ['--version']).status === 0;
 
-/** `what` names the tool in the error. */
+/** Compiles a C source file. `what` is the tool's name, for the error message. */
 export const compile = (what: string, source: string, flags: readonly string[]): void => {
   const args = ['-O1', sourceOf(source), ...flags, '-lpthread'];
   const built = spawnSync(compilerOf(), args, { encoding: 'utf8' });

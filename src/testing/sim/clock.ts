@@ -16,7 +16,7 @@ export interface ClockSkew {
   readonly wallMs: number;
 }
 
-/** A clock that shows virtual time exactly, and whose wall time begins on 1 January 2027. */
+/** A clock that matches virtual time exactly, and whose wall time starts on 1 January 2027. */
 export const NO_SKEW: ClockSkew = { originMs: 0, rate: 1, wallMs: Date.UTC(2027, 0, 1) };
 
 /**

@@ -1,17 +1,20 @@
 /**
  * Simulates a whole cluster in one process and in virtual time. Clients (hosts) share one simulated
- * file system, and each master runs on a client with a full set of ports.
+ * file system. Each master runs on a client with simulated ports, which are its interfaces to
+ * files, locks, clocks and workers. For example:
  *
- *   await simulate({ seed: 7, clients: 3, faults: { negativeEntryMs: 30_000 } }, async (world) => {
- *     const master = world.createMaster({ client: 0 });
- *     const run = master.run((ports) => runMaster(options, ports, …));
- *     await world.sleep(500);
- *     master.pause(2_000);
- *     …
- *   });
+ * ```ts
+ * await simulate({ seed: 7, clients: 3, faults: { negativeEntryMs: 30_000 } }, async (world) => {
+ *   const master = world.createMaster({ client: 0 });
+ *   const run = master.run((ports) => runMaster(options, ports, …));
+ *   await world.sleep(500);
+ *   master.pause(2_000);
+ *   …
+ * });
+ * ```
  *
- * A run is determined by the options and the code, provided that the code uses only the ports. An
- * error thrown by `simulate` names the seed.
+ * A run is deterministic for given options, provided that the code uses only the ports. An error
+ * thrown by `simulate` includes the seed.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import type { RootObserver } from '../../base/ports/locks.ts';
@@ -48,11 +51,11 @@ export interface WorldOptions {
   readonly seed: string | number;
   /** Number of hosts, each with its own mount. Default: 1. */
   readonly clients?: number;
-  /** Overrides of NO_FAULTS, or bounds within which a plan is drawn from the seed. */
+  /** Overrides of NO_FAULTS, or bounds within which the seed chooses the faults at random. */
   readonly faults?: Partial<FaultPlan> | { readonly drawn: FaultBounds };
   /** Draws each master's clock origin, drift (up to 200 ppm) and wall-clock offset from the seed. */
   readonly skewedClocks?: boolean;
-  /** Whether client identities are marked as synthetic. Default: true. */
+  /** Whether the hosts' identities are marked as simulated in lock proofs. Default: true. */
   readonly synthetic?: boolean;
   /** Keeps the whole trace instead of only its last lines. */
   readonly keepTrace?: boolean;
@@ -66,7 +69,7 @@ export interface MasterPlan {
   readonly command?: SimulatedCommand;
   readonly inputs?: SimulatedInputs;
   readonly skew?: Partial<ClockSkew>;
-  /** The failure that the local probes report, or '' if they pass. */
+  /** The error that the master's local file system checks report, or '' if they pass. */
   readonly probes?: string;
   readonly clusterKey?: Uint8Array;
 }
@@ -342,7 +345,10 @@ export class SimulatedWorld {
     };
   }
 
-  /** Looks up the root's inode on each call, so that an injected replacement is detected. */
+  /**
+   * Observes the identity of a top-level directory. The inode is looked up on each call, so that a
+   * test can replace the directory and have it detected.
+   */
   private rootObserver(
     context: ProcessContext,
     client: SimulatedClient,

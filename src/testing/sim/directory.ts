@@ -265,7 +265,8 @@ export class SimulatedDirectory implements SharedDirectory {
         if (before?.kind === 'file') throw notDirectory(step);
         this.requireParent(step, 'make-directory');
         files.makeDirectory(client, this.full(step), { durable: true });
-        // After a lost reply the retransmission reports EEXIST, which this operation ignores.
+        // If the server's reply is lost, the retransmitted request gets EEXIST. This operation
+        // ignores that error, so the fault is only recorded.
         if (before === null)
           faults.strikes('lostReplies', faults.plan.lostReplies, `make-directory ${step}`);
       });
@@ -306,7 +307,8 @@ export class SimulatedDirectory implements SharedDirectory {
     await this.context.perform('remove', path, () => {
       if (files.truth(this.full(path))?.kind === 'directory')
         throw this.context.storeFailure('EISDIR', 'remove', path);
-      // After a lost reply the retransmission reports ENOENT, which this operation ignores.
+      // If the server's reply is lost, the retransmitted request gets ENOENT. This operation
+      // ignores that error, so the fault is only recorded.
       if (files.unlink(client, this.full(path)))
         faults.strikes('lostReplies', faults.plan.lostReplies, `remove ${path}`);
     });
@@ -333,7 +335,7 @@ export class SimulatedDirectory implements SharedDirectory {
     return `/simulated/client-${this.context.client}/${this.full(path)}`;
   }
 
-  /** Syncs a file and the names that lead to it. */
+  /** Syncs a file and every directory entry on its path. */
   async makeDurable(path: string): Promise<void> {
     const { client, files } = this.context;
     await this.context.perform('sync', path, () => {
@@ -347,7 +349,7 @@ export class SimulatedDirectory implements SharedDirectory {
     });
   }
 
-  /** Removes a directory tree, if it exists. Not part of the port. */
+  /** Removes a directory tree, if it exists. Not part of `SharedDirectory`. */
   async removeTree(path: string): Promise<void> {
     const { client, files } = this.context;
     await this.context.perform('remove', path, () => files.unlink(client, this.full(path)));
@@ -363,7 +365,7 @@ export class SimulatedDirectory implements SharedDirectory {
     );
   }
 
-  /** Whether this client sees a directory at `path`. Not part of the port. */
+  /** Whether this client sees a directory at `path`. Not part of `SharedDirectory`. */
   isDirectory(path: string): boolean {
     return this.context.files.lookup(this.context.client, this.full(path))?.kind === 'directory';
   }

@@ -83,8 +83,8 @@ export interface KillRule extends Scope {
 }
 
 /**
- * Until `untilMs`, neither side sees the names that the other creates or removes, nor the files
- * that it rewrites.
+ * A partition of the clients into two sides. Until `untilMs`, neither side sees the files that the
+ * other creates, removes or rewrites.
  */
 export interface Partition {
   /** The clients of one side. All other clients form the other side. */
@@ -147,7 +147,7 @@ export interface FaultPlan {
     readonly hangs: Chance;
     /** A result is delivered a second time, much later. */
     readonly lateResults: Chance;
-    /** A worker does not acknowledge STOP. */
+    /** A worker does not acknowledge the request to shut down. */
     readonly deafStops: Chance;
   };
 }
@@ -176,10 +176,10 @@ export const NO_FAULTS: FaultPlan = {
   workers: { crashes: NEVER, hangs: NEVER, lateResults: NEVER, deafStops: NEVER },
 };
 
-/** Upper bounds for a plan that `drawFaultPlan` draws. */
+/** Upper bounds for the random plans of `drawFaultPlan`. */
 export interface FaultBounds {
   readonly visibilityMsMax?: number;
-  /** The budget of each of torn reads, stale reads and lost replies. */
+  /** The maximum number of torn reads, stale reads and lost replies, counted separately. */
   readonly budget?: number;
   readonly halfWritten?: boolean;
 }
@@ -197,9 +197,9 @@ export const describePlan = (plan: FaultPlan): string => {
 };
 
 /**
- * Draws a plan from the seed. Each kind of delay, read fault and reply fault may be on or off.
- * Half-written new files are drawn only with `halfWritten`, because a mount that supports link(2)
- * never shows them.
+ * Generates a random plan from the seed. Each kind of delay, read fault and reply fault may be on
+ * or off. Half-written new files are included only with `halfWritten`, because they cannot occur on
+ * a mount that supports link(2).
  */
 export const drawFaultPlan = (random: SeededRandom, bounds: FaultBounds = {}): FaultPlan => {
   const { visibilityMsMax = 2_000, budget = 200, halfWritten = false } = bounds;

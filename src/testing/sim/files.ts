@@ -349,8 +349,8 @@ export class SimulatedFiles {
   }
 
   /**
-   * Simulates a kernel crash. Of the unsynced changes to each file and name, a random prefix
-   * survives, which includes every change that another client has seen.
+   * Simulates a kernel crash on a client. For each file and directory entry, the unsynced changes
+   * after a random point are lost. Changes that another client has already seen always survive.
    */
   crashClient(client: number): void {
     this.negatives[client]?.clear();

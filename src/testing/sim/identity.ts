@@ -7,8 +7,8 @@ import type { ClientIdentity, IdentityPort } from '../../base/ports/identity.ts'
 export class SimulatedClient {
   readonly index: number;
   /**
-   * Whether records mark this client's identity as synthetic. Set it to false to test the behaviour
-   * with a real identity.
+   * Whether stored records mark this client's identity as simulated. Set it to false to test the
+   * behaviour with a real identity.
    */
   readonly synthetic: boolean;
   private boots = 1;

@@ -1,8 +1,11 @@
 /**
  * Simulates the files of the journal that records remote calls (the interface in
- * base/ports/journal.ts). Each step is a separate operation at which the process may be paused, be
- * killed or get an error. Unsynced writes may be lost when the client crashes. An append that fails
- * with ENOSPC leaves half of its bytes behind, as on a full disk.
+ * base/ports/journal.ts). The journal consists of append-only files called segments. Each process
+ * that opens it starts a new generation, called a `life` in stored names.
+ *
+ * Each step is a separate operation at which the process may be paused, be killed or get an error.
+ * Unsynced writes may be lost when the client crashes. An append that fails with ENOSPC leaves half
+ * of its bytes behind, as on a full disk.
  */
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import type { JournalFiles, SegmentHandle, SegmentName } from '../../base/ports/journal.ts';
@@ -100,8 +103,8 @@ export class SimulatedJournalFiles implements JournalFiles {
   private count = 0;
 
   /**
-   * `parts.path` is relative to the shared root, and `parts.root` is that root's path in the
-   * simulated files.
+   * `parts.path` is relative to the shared directory, and `parts.root` is that directory's path in
+   * the simulated file system.
    */
   constructor(
     context: ProcessContext,

@@ -1,12 +1,15 @@
 /**
- * Locks of every kind for the simulated file system. Locks are exclusive, belong to open file
- * descriptions and are kept by the server per inode. Closing, the death of the process and the crash of
- * its client release them.
+ * Simulates file locks of every type. Locks are exclusive, belong to open file descriptions, and
+ * are tracked by the server per inode. A lock is released when its file is closed, its process dies
+ * or its client crashes.
  *
- * Without a lock rule, at most one description holds an inode's lock. From a given virtual time, a
- * rule can make locks always be granted or denied, never be granted after a release, be limited to
- * one per client, fail with an errno, hang, or be local to each client (the classic misconfigured
- * mount). A rule can also make locks mandatory, which keeps them correct.
+ * By default, locks work correctly. From a given virtual time, a `LockRule` can make them:
+ * - always be granted, or always be denied
+ * - never be granted again after a release
+ * - be limited to one per client
+ * - fail with an errno, or hang
+ * - be local to each client (the classic misconfigured mount)
+ * - be mandatory, which still provides mutual exclusion
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError, boundedText } from '../../base/errors/errors.ts';

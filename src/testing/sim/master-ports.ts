@@ -15,7 +15,7 @@ export interface SimulatedPorts extends ControlPorts {
   readonly probes: () => Promise<string>;
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
   readonly corpus: (epoch: string) => CorpusPort;
-  /** Opens the journal in a directory below the shared root. */
+  /** Opens the journal of remote calls at `path`, relative to the shared directory. */
   readonly journalFiles: (path: string) => JournalFiles;
   readonly calls: {
     readonly clusterKey: Uint8Array | null;

@@ -33,7 +33,7 @@ const hashText = (text: string): number => {
   return (hash ^ (hash >>> 15)) >>> 0;
 };
 
-/** A range of numbers to draw from, both ends included. */
+/** A range from which random numbers are drawn. `max` is excluded unless it equals `min`. */
 export interface Range {
   readonly min: number;
   readonly max: number;
@@ -48,7 +48,7 @@ export class SeededRandom implements Random {
     this.seed = String(seed);
     const word = (salt: string): number => hashText(`${salt}\0${this.seed}`);
     this.next = sfc32(word('a'), word('b'), word('c'), 1);
-    // The first outputs of sfc32 still resemble the seed.
+    // Discard the first outputs, which are still correlated with the seed.
     for (let round = 0; round < 12; round += 1) this.next();
   }
 

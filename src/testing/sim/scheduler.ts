@@ -108,9 +108,9 @@ export class Scheduler {
   }
 
   /**
-   * The current time for this owner. Synchronous calls move it ahead of `now` within the current
-   * event. Reads are counted, because a loop that only polls the clock would never end in virtual
-   * time.
+   * The current time for this owner. Simulated synchronous calls can move it ahead of `now` within
+   * one event. Calls are counted to detect a busy-wait on the clock, which would never end in
+   * virtual time.
    */
   timeOf(owner: Owner): number {
     this.readsOfEvent += 1;
@@ -191,8 +191,8 @@ export class Scheduler {
         end();
       };
       let rounds = 0;
-      // One turn runs per immediate, because Node drains all ticks and microtasks between
-      // immediates.
+      // Run at most one event per `setImmediate` callback, because Node drains all ticks and
+      // microtasks between those callbacks.
       const turn = (): void => {
         pendingTurns -= 1;
         if (settled !== null) return finish(settled);
@@ -266,8 +266,8 @@ export class Scheduler {
 }
 
 /**
- * Immediates that the schedulers of all running worlds have queued, as opposed to the code under
- * test.
+ * The number of immediates queued by the schedulers of all running worlds. Any others belong to the
+ * code under test.
  */
 let pendingTurns = 0;
 

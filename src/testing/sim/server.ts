@@ -1,6 +1,9 @@
 /** Models a file server's throughput: requests beyond its capacity per millisecond are queued. */
 
-/** NFSv4.2 requests per operation, with expired caches. Unlisted operations take one request. */
+/**
+ * The number of NFSv4.2 requests per operation, assuming that the client's caches have expired.
+ * Unlisted operations take one request.
+ */
 const REQUESTS: Partial<Record<FileOperation, number>> = {
   // Open, read, close.
   read: 3,
@@ -11,7 +14,9 @@ const REQUESTS: Partial<Record<FileOperation, number>> = {
   verify: 3,
 };
 
-/** Load older than this is forgotten. No process lags this far behind another. */
+/**
+ * Request counts older than this are discarded. No simulated process lags this far behind another.
+ */
 const RETENTION_MS = 60_000;
 const SWEEP_SIZE = 100_000;
 

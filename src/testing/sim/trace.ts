@@ -1,7 +1,8 @@
 /**
- * The ordered log of a world's events. Equal digests show that two runs of a seed were identical.
+ * The ordered log of a simulation's events. Equal digests show that two runs with the same seed
+ * were identical.
  *
- * The digest covers every line. Only the last lines are kept as text, unless `keepAll` is set.
+ * The digest covers every line. Only the last lines are retained as text, unless `keepAll` is set.
  */
 import { createHash, type Hash } from 'node:crypto';
 

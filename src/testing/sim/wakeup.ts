@@ -67,7 +67,10 @@ export class SimulatedWakeup implements Wakeup {
     return this.others;
   }
 
-  /** Wakes this process. A nudge is never lost, because it stays within the process. */
+  /**
+   * Wakes this process. Unlike `notify`, this is never lost, because it comes from within the
+   * process.
+   */
   nudge(cause?: 'mail'): void {
     if (cause !== 'mail') this.others += 1;
     if (this.waiting.size === 0) this.nudged = true;
@@ -75,7 +78,7 @@ export class SimulatedWakeup implements Wakeup {
   }
 
   /**
-   * Notifies this process of a register write on its host. The plan may delay or drop the
+   * Notifies this process of a register write on its host. The fault plan may delay or drop the
    * notification.
    */
   notify(path = ''): void {

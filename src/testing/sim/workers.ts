@@ -1,10 +1,12 @@
 /**
  * The worker pool of one simulated master. A command is a JavaScript function that receives the
- * input's bytes and the assignment, and returns its outcome and its duration in virtual time.
+ * input's bytes and the assignment (the item and command line), and returns its outcome and its
+ * duration in virtual time.
  *
- * Each worker follows the order READY, ASSIGNMENT, RESULT, READY, and acknowledges STOP once, when
- * idle. The fault plan can make the worker host (the process that runs the commands) die, a command
- * hang, a result be delivered again later, or a worker ignore STOP.
+ * Each worker repeatedly reports that it is ready, receives an assignment and returns a result. It
+ * acknowledges a shutdown request once it is idle. The fault plan can kill the worker host (the
+ * process that runs the commands), hang a command, deliver a result twice, or make a worker ignore
+ * the shutdown request.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { streamDigestOf } from '../../library/agent/completion.ts';

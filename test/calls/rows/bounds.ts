@@ -1,4 +1,7 @@
-/** Bounded memory and files. */
+/**
+ * Conformance tests (../slot-conformance.md) that check that the replier (callee) uses a bounded
+ * amount of memory and files.
+ */
 import assert from 'node:assert/strict';
 import { STRAY_REFUSALS_MAX } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -9,7 +12,7 @@ import { isLong } from '../../support/long.ts';
 const SLOTS = 4;
 const CACHED_BYTES = 600;
 
-/** Numbers that look drawn, the same each time. */
+/** Returns a deterministic pseudorandom number generator. */
 const drawn = (seed: number): (() => number) => {
   let state = seed;
   return () => {
@@ -18,7 +21,10 @@ const drawn = (seed: number): (() => number) => {
   };
 };
 
-/** As many requests; each third answer is lost, some callers give up, and the replier is killed now and then. */
+/**
+ * Sends `requests` calls. A third of the answers are lost, some callers give up, and the replier is
+ * killed occasionally.
+ */
 const churn = async (
   world: RowWorld,
   session: Session,
@@ -58,7 +64,8 @@ const churn = async (
       assert(answer !== null, name);
       okBody(answer);
       sequences[slot] = number;
-      // A caller that has given up leaves everything lying until the slot is used again.
+      // A caller that gives up leaves its call and the answer in the mailbox until the slot is
+      // reused.
       left[slot] = next() < 0.8 ? undefined : name;
       if (left[slot] === undefined) await world.withdraw(peer.endpoint, name);
     }
@@ -93,10 +100,11 @@ const files: Row = {
   notAt: { pure: 'files are counted where there are files; the bytes are counted by BND-BYTES' },
   run: async (world) => {
     const session = await connect(world);
-    // Each of them costs a real disk several syncs.
+    // On a real disk, each request costs several syncs.
     const requests = isFullSize(world) ? 10_000 : 3_000;
     await churn(world, session, requests, () => boundsOf(world, session));
-    // The journal too: what a compaction keeps, and what came since.
+    // The journal is bounded too: it holds only the last compaction's snapshot and the lines
+    // written since.
     assert(world.files !== undefined);
     let bytes = 0;
     for (const [, text] of await world.files.journal()) bytes += text.length;
@@ -148,7 +156,7 @@ const noise: Row = {
       await world.postSparse(endpoint, bad.name(index % SLOTS, 1_000_000 + index), 10 ** 10);
       await world.post(endpoint, bad.name(1_000 + index, 1), text.slice(0, index % text.length));
     }
-    // Somebody else does not wait for all of it.
+    // The flood of invalid calls must not delay another caller.
     const name = good.name(0, 1);
     await world.post('tool-1', name, good.text(0, 1, work));
     if (world.script === undefined) await world.settle();

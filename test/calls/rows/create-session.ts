@@ -1,4 +1,7 @@
-/** Creating a session: the table of one slot. */
+/**
+ * Conformance tests (../slot-conformance.md) for `create-session`. The callee detects retries of
+ * this request with a one-slot table for each client.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -54,7 +57,8 @@ const replay: Row = {
     );
     const inside = await session.ask(0, 1, steps);
     sameBody(answer, inside);
-    // Both tables act independently: the slot has moved, and repeats for itself.
+    // The session's slot table is independent of the one for `create-session`: its slot has
+    // advanced, and replays its own cached reply.
     assert.equal((await world.slot(session.id, 0))?.sequence, 1);
     sameBody(answer, await session.ask(0, 1, steps));
     assert.equal((await world.totals()).sessions, 1);
@@ -73,7 +77,8 @@ const replayFailed: Row = {
     const failed = await other.ask(name, text);
     bodySays(failed, STATUS.CLID_INUSE);
     sameBody(failed, await other.ask(name, text));
-    // Its cause is gone for whoever made the client known, but that number is used up.
+    // The request would be valid from the principal that registered the client, but the failure has
+    // consumed this sequence number.
     const mine = await peer.create(clientId, sequence);
     sameBody(failed, mine);
     bodySays(await peer.create(clientId, sequence + 1), STATUS.OK);
@@ -93,7 +98,7 @@ const gap: Row = {
         STATUS.SEQ_MISORDERED,
       );
     sameBody(answer, await untouched(session, () => peer.create(clientId, sequence)));
-    // The same number with other wishes is another request.
+    // Reusing the sequence number with different arguments is a false retry.
     bodySays(
       await untouched(session, () => peer.create(clientId, sequence, { slots: 2 })),
       STATUS.SEQ_FALSE_RETRY,
@@ -127,7 +132,8 @@ const transient: Row = {
     assert.equal(answer.as, 'reply');
     await world.withdraw(peer.endpoint, name);
     assert.equal((await world.totals()).sessions, 2);
-    // What was made before is repeated, whatever the hour.
+    // A retry of a successful request gets the cached reply, even while new sessions are being
+    // delayed.
     await world.delay(true);
     sameBody(answer, await peer.ask(name, text));
   },
@@ -159,10 +165,10 @@ const badArguments: Row = {
         bodySays(await peer.ask(name, text), STATUS.TOOSMALL);
     });
     assert.equal((await world.totals()).refusals, 0);
-    // A wrong number is told as that, never as a stale client.
+    // A wrong sequence number is reported as such, never as a stale client.
     bodySays(await peer.create(clientId, sequence + 5), STATUS.SEQ_MISORDERED);
     bodySays(await peer.create(clientId, sequence), STATUS.OK);
-    // Arguments that are none.
+    // Malformed arguments are rejected.
     bodySays(await peer.opening('create-session', { clientId }), STATUS.BADXDR);
   },
 };
@@ -214,7 +220,7 @@ const clamp: Row = {
     const small = { operations: 2, requestBytes: 2_000, replyBytes: 600, cachedReplyBytes: 500 };
     const lowered = (await peer.connect(small, 'owner-small')).granted;
     for (const [name, value] of Object.entries(small)) assert.equal(lowered[name], value, name);
-    // More cannot be kept than can be sent.
+    // The size limit for cached replies cannot exceed the limit for all replies.
     const odd = await peer.connect({ replyBytes: 600, cachedReplyBytes: 5_000 }, 'owner-odd');
     assert.equal(odd.granted['cachedReplyBytes'], 600);
   },
@@ -231,7 +237,8 @@ const persist: Row = {
         assert.equal(session.granted['flags'], persistent ? flags : 0);
         const answer = await session.ask(0, 1);
         await there.restart();
-        // The flag says the truth: what was told before the restart is repeated, or the session is gone.
+        // The granted persistence flag is accurate: if it is set, the reply survives the restart;
+        // otherwise the session is gone.
         const again = await session.ask(0, 1);
         if (session.granted['flags'] === 1) sameBody(answer, again);
         else headerSays(again, STATUS.BADSESSION);

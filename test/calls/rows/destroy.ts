@@ -1,4 +1,7 @@
-/** Ending sessions and clients. */
+/**
+ * Conformance tests (../slot-conformance.md) for destroying the sessions and clients of remote
+ * calls.
+ */
 import assert from 'node:assert/strict';
 import { sealReply } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -34,7 +37,7 @@ const ended: Row = {
     await peer.tell(session.name(0, 1), session.text(0, 1, [add(1)]));
     await peer.tell(session.name(1, 7), session.text(1, 7, [add(1)]));
     const bystander = await new Peer(world, 'tool-2').connect();
-    // Somebody else's to end it is not.
+    // Another client cannot destroy the session.
     const foreign = bystander.peer.opening('destroy-session', { session: session.id, force: true });
     bodySays(await untouched(session, () => foreign), STATUS.BADSESSION);
     bodySays(await destroy(session), STATUS.OK);
@@ -65,7 +68,7 @@ const whileRunning: Row = {
     await world.release('a', 'return');
     const answer = await session.ask(0, 1, work);
     bodySays(answer, STATUS.OK);
-    // By force: the effect that was begun stays what it is, the reply goes nowhere.
+    // With `force`, an effect that has already started stands, but the reply is discarded.
     const works = [[step('slow.act', { gate: 'b' })], [step('slow.read', { gate: 'b' }), add(77)]];
     for (const [slot, each] of works.entries())
       await peer.silence(session.name(slot + 2, 1), session.text(slot + 2, 1, each));
@@ -92,7 +95,7 @@ const last: Row = {
     const results = okBody(answer).results.map(({ status }) => statusName(status));
     assert.deepEqual(results, ['OK', 'NOT_ONLY_OP']);
     await session.executes(0, 2, [add(3)]);
-    // Another one, in the middle.
+    // A step in the middle of a call may destroy a different session.
     const other = await another(session, 2);
     const step2 = step('destroy-session', { session: other, force: false });
     const middle = [add(4), step2, add(5)];
@@ -167,7 +170,7 @@ const late: Row = {
     }
     assert.equal(await world.effects(peer.digestOf([add(2)])), 0);
     await fresh.executes(0, 2, [add(4)]);
-    // No id of a session comes again.
+    // Session IDs are never reused.
     const ids = new Set([session.id, fresh.id]);
     for (let number = 2; number < 30; number += 1) {
       const id = await another(fresh, number);

@@ -1,4 +1,4 @@
-/** Envelope and RPC layer. */
+/** Conformance tests (../slot-conformance.md) for call envelopes and their ONC RPC fields. */
 import assert from 'node:assert/strict';
 import { sealReply } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { matchAnswer } from '../../../src/coordinator/rpc/rules/requester/match.ts';
@@ -48,7 +48,9 @@ const echo: Row = {
   },
 };
 
-/** The requester's side: a reply in which one field is another's is not taken. */
+/**
+ * Asserts that the caller accepts this reply, but rejects it if any identifying field is changed.
+ */
 const fitsAlone = (reply: Reply): void => {
   const { header } = reply;
   assert(header !== null);
@@ -77,7 +79,7 @@ const xidOpaque: Row = {
       assert.equal(answer.reply.xid, xid);
       assert.equal(await world.effects(digest), 1);
     }
-    // The same xid on two slots at once is nobody's business either.
+    // Two slots may also use the same transaction ID (xid) at the same time.
     const texts = [1, 2].map((slot) =>
       session.text(slot, 1, [add(200 + slot)], { call: { xid: 7 } }),
     );
@@ -136,11 +138,11 @@ const program: Row = {
     acceptSays(mismatch, ACCEPT.PROG_MISMATCH);
     assert.deepEqual([mismatch.reply.accepted?.low, mismatch.reply.accepted?.high], [1, 1]);
     acceptSays(await ask({ procedure: 2 }), ACCEPT.PROC_UNAVAIL);
-    // Of two faults the one of the lower layer is told.
+    // If a call has several errors, the one in the lowest layer is reported.
     acceptSays(await ask({ program: 1, version: 9, procedure: 9 }), ACCEPT.PROG_UNAVAIL);
     acceptSays(await ask({ version: 9, procedure: 9 }), ACCEPT.PROG_MISMATCH);
     await session.executes(0, 1);
-    // Procedure 0 does nothing and says so.
+    // Procedure 0 does nothing, and returns an empty successful reply.
     const { peer } = session;
     const answer = await peer.ask(peer.openingName(), peer.text([], { procedure: 0 }));
     assert.deepEqual(
@@ -174,7 +176,7 @@ const garbage: Row = {
         ACCEPT.GARBAGE_ARGS,
       );
     }
-    // A digest of other work than the one that is there.
+    // The digest does not match the call's steps.
     const lying = session.text(0, 1, [add()], { call: { workDigest: '0'.repeat(64) } });
     acceptSays(await peer.ask(session.name(0, 1), lying), ACCEPT.GARBAGE_ARGS);
     const steps = [add(31), step('counter.add', { by: 'many' }), add(32)];
@@ -239,12 +241,12 @@ const direction: Row = {
     await world.advance(world.growMs + 1);
     await world.settle();
     assert.equal(await world.answerTo(peer.endpoint, session.name(0, 2)), null, 'never answered');
-    // A good call among the replies is not looked at.
+    // A valid call in the replies directory is ignored.
     const steps = [add(72)];
     await world.postAmongReplies(peer.endpoint, session.name(3, 9), session.text(0, 2, steps));
     await world.settle();
     assert.equal(await world.effects(peer.digestOf(steps)), 0);
-    // Found in the mailbox of somebody else.
+    // A call in another caller's mailbox is refused.
     const other = new Peer(world, 'tool-2');
     const moved = await untouched(session, () =>
       other.ask(session.name(0, 2), session.text(0, 2, steps)),
@@ -252,7 +254,7 @@ const direction: Row = {
     headerSays(moved, STATUS.CONN_NOT_BOUND);
     assert.equal(moved.reply.to, 'tool-2');
     assert.equal(moved.reply.header?.highest, 0, 'nothing is told of the session');
-    // Of another job, or to another: never answered.
+    // A call for another job or another callee is never answered.
     for (const call of [{ epoch: 'd'.repeat(64) }, { to: 'rank-9' }] satisfies Partial<Call>[])
       await untouched(session, () =>
         peer.silence(session.name(0, 2), session.text(0, 2, steps, { call })),

@@ -1,4 +1,7 @@
-/** Identity: EXCHANGE_ID. */
+/**
+ * Conformance tests (../slot-conformance.md) for EXCHANGE_ID, the request with which a caller
+ * obtains its client ID.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -30,7 +33,7 @@ const fresh: Row = {
     await world.settle();
     bodySays(await peer.create(made.clientId, made.sequence), STATUS.STALE_CLIENTID);
     assert.equal((await world.totals()).clients, 0);
-    // In time it is confirmed.
+    // Creating a session before the lease expires confirms the client.
     const again = await peer.identify('owner-a');
     assert.notEqual(again.clientId, made.clientId);
     await world.advance(leaseMs - 1);
@@ -63,7 +66,8 @@ const restart: Row = {
     assert.notEqual(clientId, session.clientId);
     await session.executes(0, 2);
     assert.equal((await world.totals()).clients, 2);
-    // A crash in the middle leaves neither or both, never one of the two steps.
+    // Confirming the new client and removing the old one is atomic: after a crash, both or neither
+    // have happened.
     const name = peer.openingName();
     const text = peer.text([step('create-session', creation(clientId, sequence))]);
     await world.crashAtCommit('before');
@@ -108,13 +112,14 @@ const principal: Row = {
         );
     const moved = peer.as('alice', ['users'], 'host-b');
     assert.equal(idOf(await moved.exchange('owner-a')), session.clientId, 'machine plays no part');
-    // An id that somebody else made known cannot be confirmed.
+    // A principal cannot confirm a client ID that another principal registered.
     const unconfirmed = await peer.identify('owner-b');
     const stolen = await others[0]?.create(unconfirmed.clientId, unconfirmed.sequence);
     bodySays(stolen as SeenAnswer, STATUS.CLID_INUSE);
     assert.equal((await world.client(unconfirmed.clientId))?.confirmed, false);
     bodySays(await peer.create(unconfirmed.clientId, unconfirmed.sequence + 1), STATUS.OK);
-    // Expired state protects nobody, also before it was cleaned up.
+    // Once a lease has expired, another principal can take over the owner name, even before the old
+    // state is cleaned up.
     await session.executes(0, 1);
     await world.advance(world.options.leaseMs + 1);
     const taken = resultOf((await others[0]?.exchange('owner-a')) as SeenAnswer) as Identified;
@@ -148,7 +153,8 @@ const unconfirmed: Row = {
       last = { id: made.clientId, sequence: made.sequence };
       assert.equal((await world.totals()).clients, 1);
     }
-    // Beside a confirmed one as well.
+    // A new unconfirmed client also replaces the previous one when the owner has a confirmed
+    // client.
     assert(last !== null);
     bodySays(await peer.create(last.id, last.sequence), STATUS.OK);
     const first = resultOf(await peer.exchange('owner-a', '8')) as Identified;
@@ -205,7 +211,8 @@ const noReuse: Row = {
     await collect(world, count, ids);
     const old = await peer.identify('owner-old');
     ids.add(old.clientId);
-    // A restart while an id is being given: it was not told, and it may not come again.
+    // Crash while an ID is being assigned, before the caller receives it. IDs must still be unique
+    // after the restart.
     const name = peer.openingName();
     const text = peer.text([
       step('exchange-id', { owner: 'o', verifier: '0'.repeat(32), flags: 0 }),
@@ -220,7 +227,7 @@ const noReuse: Row = {
     assert(!ids.has(clientId));
     ids.add(clientId);
     await collect(world, count, ids);
-    // A replier without the old table: every old id is stale.
+    // A callee that lacks the old client table treats every old ID as stale.
     const other = new Peer(await world.other({}));
     bodySays(await other.create('00000000000000ff', 1), STATUS.STALE_CLIENTID);
     const { clients } = await world.totals();

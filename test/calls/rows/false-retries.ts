@@ -1,4 +1,7 @@
-/** False retries: the number of one request with the work of another. */
+/**
+ * Conformance tests (../slot-conformance.md) for false retries: requests that reuse the slot and
+ * sequence number of a different request.
+ */
 import assert from 'node:assert/strict';
 import { parseSealedCall, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
 import { matchAnswer } from '../../../src/coordinator/rpc/rules/requester/match.ts';
@@ -94,7 +97,7 @@ const sameWork: Row = {
       session.text(0, 1, [add(1), step('names.rename', { to: 'b', from: '' })]),
       peer.as('alice', ['users'], 'host-z').text([session.header(0, 1), ...work]),
     ];
-    // Keys of the whole envelope in another order.
+    // Reordering the envelope's top-level keys does not make it a different request either.
     const opened = parseSealedCall(texts[0] ?? '');
     assert(opened.ok);
     const { digest: _digest, schema, epoch, steps, ...rest } = opened.value;
@@ -112,7 +115,8 @@ const wrongFile: Row = {
     const name = session.name(0, 1);
     const [first, second] = [[step('slow.read', { gate: 'a' })], [add(2)]];
     const firstText = session.text(0, 1, first, { call: { xid: 1 } });
-    // A faulty requester gives up and uses slot and number for other work.
+    // A faulty caller abandons its call, and reuses the slot and sequence number for a different
+    // one.
     await peer.silence(name, firstText);
     await world.withdraw(peer.endpoint, name);
     const refused = await peer.tell(name, session.text(0, 1, second, { call: { xid: 2 } }));
@@ -121,13 +125,13 @@ const wrongFile: Row = {
     assert.equal(refused.reply.xid, 2);
     await world.release('a', 'return');
     await world.settle();
-    // Whatever lies there under this name now says of which call it is.
+    // Any reply under this name must identify the call that it answers.
     const there = await world.answerTo(peer.endpoint, name);
     if (there?.as === 'reply') {
       assert.equal(there.reply.workDigest, peer.digestOf(first));
       assert.notEqual(there.reply.workDigest, peer.digestOf(second));
       assert.equal(there.reply.xid, 1);
-      // The requester waits for the second: it takes note of a number that was used twice.
+      // A caller waiting for the second call detects that the sequence number was used twice.
       const place = { session: session.id, slot: 0, sequence: 1 };
       const sent = { xid: 2, workDigest: peer.digestOf(second) };
       assert.equal(matchAnswer(there.reply, place, sent), 'other-call');

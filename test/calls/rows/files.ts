@@ -1,4 +1,7 @@
-/** What only files do. */
+/**
+ * Conformance tests (../slot-conformance.md) for problems specific to sending calls through files,
+ * such as partial writes, stale listings and I/O errors.
+ */
 import assert from 'node:assert/strict';
 import { LINGER_MS } from '../../../src/coordinator/rpc/inbox.ts';
 import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -34,12 +37,12 @@ const torn: Row = {
     const { peer } = session;
     const name = session.name(0, 1);
     const text = session.text(0, 1, [add(1)]);
-    // Half of it is never a call, wherever it ends.
+    // A truncated call is never executed, wherever it is cut.
     for (let length = 0; length < text.length; length += world.files === undefined ? 1 : 97) {
       await untouched(session, () => peer.silence(name, text.slice(0, length)));
       await world.withdraw(peer.endpoint, name);
     }
-    // It grows: waited for.
+    // The callee waits for a partly written file to be completed.
     await peer.silence(name, text.slice(0, text.length >> 1));
     if (world.files === undefined) await world.withdraw(peer.endpoint, name);
     await world.advance(world.growMs / 2);
@@ -52,7 +55,7 @@ const torn: Row = {
     okBody(answer);
     assert.equal(await world.effects(peer.digestOf([add(1)])), 1);
     await world.withdraw(peer.endpoint, name);
-    // It never does.
+    // A file that is never completed is refused.
     const half = session.text(0, 2, [add(2)]).slice(0, -9);
     acceptSays(await peer.ask(session.name(0, 2), half), ACCEPT.GARBAGE_ARGS);
     assert.equal(await world.effects(''), 1);
@@ -80,9 +83,9 @@ const names: Row = {
     assert.equal(await world.effects(''), 0);
     assert.deepEqual(await files.names(endpoint, 'reply'), []);
     assert.deepEqual(await files.names(endpoint, 'refusal'), []);
-    // What is being written is left alone, what is none of ours is out of the way.
+    // Temporary files are left alone, and unrecognized files are moved away.
     assert.deepEqual((await files.names(endpoint, 'call')).toSorted(), unfinished.toSorted());
-    // Name and text disagree.
+    // The file's name does not match its contents.
     const other = await untouched(session, () => session.peer.ask(session.name(0, 3), text));
     acceptSays(other, ACCEPT.GARBAGE_ARGS);
     await session.executes(0, 1, [add(1)]);
@@ -132,7 +135,7 @@ const listing: Row = {
     const script = scriptOf(world);
     const session = await new Peer(world).connect();
     const { peer } = session;
-    // Shown, and not there.
+    // The listing shows calls that do not exist.
     script.ghost(peer.endpoint, session.name(0, 1));
     script.ghost('tool-7', session.name(1, 1));
     await untouched(session, async () => {
@@ -143,7 +146,7 @@ const listing: Row = {
       await world.settle();
     });
     assert.deepEqual((await world.totals()).refusals, 0);
-    // There, and not shown.
+    // The listing omits a call that exists.
     const name = session.name(2, 1);
     script.show(name, 0);
     await peer.silence(name, session.text(2, 1, [add(1)]));
@@ -151,7 +154,7 @@ const listing: Row = {
     await world.settle();
     const answer = await world.answerTo(peer.endpoint, name);
     assert(answer !== null);
-    // Hidden again after its answer, and shown again: nothing is done twice.
+    // An answered call that disappears from the listing and reappears is not executed again.
     for (const times of [0, 2, 0, 1]) {
       script.show(name, times);
       await world.settle();
@@ -160,7 +163,7 @@ const listing: Row = {
     assert(again !== null);
     sameBody(answer, again);
     await world.withdraw(peer.endpoint, name);
-    // Twice at once.
+    // One listing shows the same call twice.
     script.show(session.name(2, 2), 2);
     await session.executes(2, 2, [add(2)]);
     await session.executes(0, 1, [add(3)]);
@@ -216,11 +219,11 @@ const replyLost: Row = {
     const text = session.text(0, 1, [add(1)]);
     const answer = await peer.tell(name, text);
     assert(answer !== null);
-    // Its requester puts the call again.
+    // The reply is lost, and the caller posts the call again.
     await files.remove(peer.endpoint, 'reply', `${name}.json`);
     assert.equal(await world.answerTo(peer.endpoint, name), null);
     sameBody(answer, (await peer.tell(name, text)) as SeenAnswer);
-    // Or just leaves it there.
+    // The reply is lost, and the caller simply leaves the call in place.
     await files.remove(peer.endpoint, 'reply', `${name}.json`);
     await world.advance(35_000);
     await world.settle();
@@ -229,7 +232,7 @@ const replyLost: Row = {
     sameBody(answer, again);
     assert.equal(await world.effects(''), 1);
     await world.withdraw(peer.endpoint, name);
-    // The call is gone before the replier saw it.
+    // The call is removed before the callee sees it.
     await world.post(peer.endpoint, session.name(0, 2), session.text(0, 2, [add(2)]));
     await files.remove(peer.endpoint, 'call', `${session.name(0, 2)}.json`);
     await world.settle();
@@ -252,11 +255,12 @@ const replyName: Row = {
     const file = await files.read(peer.endpoint, 'reply', `${name}.json`);
     assert(file !== null);
     await world.withdraw(peer.endpoint, name);
-    // The same bytes stand there already.
+    // The reply file already exists with the same contents.
     await files.put(peer.endpoint, 'reply', `${name}.json`, file);
     sameBody(answer, await peer.ask(name, text));
     assert.equal(await files.alarms(), 0);
-    // Other bytes do: told to people, and left as they are.
+    // The reply file already exists with different contents. The callee reports the conflict, and
+    // leaves the file unchanged.
     const next = session.name(0, 2);
     await files.put(peer.endpoint, 'reply', `${next}.json`, 'somebody else');
     await world.post(peer.endpoint, next, session.text(0, 2, [add(2)]));
@@ -271,7 +275,7 @@ const replyName: Row = {
     assert(late !== null);
     okBody(late);
     await world.withdraw(peer.endpoint, next);
-    // A refusal and the reply of one slot have names of their own.
+    // A refusal and a reply for the same slot use different files.
     const refused = await peer.tell(session.name(0, 4), session.text(0, 4, [add(9)]));
     assert(refused !== null);
     headerSays(refused, STATUS.SEQ_MISORDERED);
@@ -321,13 +325,14 @@ const noSpace: Row = {
       const answer = await mend(name);
       okBody(answer);
       assert.equal(await world.effects(peer.digestOf(work)), 1, `once: ${label}`);
-      // What was told is durable.
+      // A reply that the caller has received must survive a restart.
       if (sequence % 5 === 0) await world.restart();
       await world.withdraw(peer.endpoint, name);
       sameBody(answer, await session.ask(0, sequence, work));
       assert.equal(await world.effects(peer.digestOf(work)), 1, `still once: ${label}`);
     };
-    // Over a real disk each attempt takes its time: of errnos and times some, in turn.
+    // Attempts are slow on a real disk, so use a rotating subset of the errnos and failure counts
+    // there.
     const every = isLong ? 2 : 4;
     const some = <T>(all: readonly T[], first: number): readonly T[] =>
       world.level === 'processes' ? all.filter((_, index) => index % every === first % every) : all;
@@ -337,7 +342,8 @@ const noSpace: Row = {
           for (const [nth, effect] of (['before', 'after'] as const).entries())
             for (const times of some([2, 1, 3, Infinity], 1 + index + 2 * nth)) {
               const label = `${where} ${operation} ${errno} ${effect} ${times}`;
-              // Some are only met when the journal is opened anew.
+              // These operations occur only when the journal is reopened, which a failed append
+              // forces.
               if (where === 'journal' && !['append', 'sync'].includes(operation))
                 script.fail({ operation: 'append', errno, effect: 'before', where, times: 1 });
               script.fail({ operation, errno, effect, where, times });

@@ -1,4 +1,7 @@
-/** While the original runs. */
+/**
+ * Conformance tests (../slot-conformance.md) for requests that arrive while the slot's original
+ * call is still running.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { add, bodySays, headerSays, okBody, Peer, sameBody, step, untouched } from '../kit.ts';
@@ -87,7 +90,7 @@ const notStuck: Row = {
     const name = session.name(0, 1);
     const before = await world.slot(session.id, 0);
     await peer.silence(name, session.text(0, 1, slow('a')));
-    // It breaks: rolled back, and tried again, since nothing had happened.
+    // The procedure throws before having any effect, so the call is rolled back and retried.
     await world.release('a', 'throw');
     await world.settle();
     assert.equal(await world.answerTo(peer.endpoint, name), null);
@@ -98,14 +101,15 @@ const notStuck: Row = {
     assert(answer !== null);
     bodySays(answer, STATUS.OK);
     await world.withdraw(peer.endpoint, name);
-    // It breaks each time: in the end that is the answer.
+    // If the procedure throws on every attempt, the failure becomes the reply.
     const broken = slow('b');
     for (let times = 0; times < 3; times += 1) await world.release('b', 'throw');
     const fault = await session.ask(0, 2, broken);
     bodySays(fault, STATUS.SERVERFAULT);
     sameBody(fault, await session.ask(0, 2, broken));
     await session.executes(0, 3);
-    // With an effect outside nobody knows: never again, and the session is lost.
+    // If an `outside` procedure throws, its effect is unknown. It is never retried, and the session
+    // is lost.
     const act = [step('slow.act', { gate: 'c' })];
     await world.release('c', 'throw');
     headerSays(await session.ask(1, 1, act), STATUS.BADSESSION);
@@ -128,7 +132,8 @@ const pin: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect();
     const { endpoint } = session.peer;
-    // n + 1 follows in the round in which n was committed, and again while n is repeated.
+    // Send call n + 1 immediately after call n is committed, and in every other iteration together
+    // with a retry of n.
     for (let sequence = 1; sequence < 40; sequence += 2) {
       const works = [[add(sequence)], [add(sequence + 1)]];
       const names = [session.name(0, sequence), session.name(0, sequence + 1)];

@@ -1,4 +1,6 @@
-/** The rows that concern the replier's decisions. */
+/**
+ * Lists all conformance tests (../slot-conformance.md) for the replier, the callee of remote calls.
+ */
 import type { Row } from '../world.ts';
 import { rows as bounds } from './bounds.ts';
 import { rows as createSession } from './create-session.ts';

@@ -1,4 +1,7 @@
-/** Leases. */
+/**
+ * Conformance tests (../slot-conformance.md) for client leases, which determine how long a callee
+ * retains the sessions of a silent caller.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -42,7 +45,7 @@ const renew: Row = {
       const answer = await untouched(session, () => peer.ask(`${session.id}.0.${sequence}`, text));
       assert.equal(answer.as, 'refusal');
     }
-    // Others, and calls outside of a session, renew nothing of this one.
+    // Neither calls outside a session nor calls from other clients renew this client's lease.
     await untouched(session, () => peer.exchange(`owner-${peer.endpoint}`));
     await untouched(session, () =>
       new Peer(world, 'tool-2').ask(session.name(0, 3), session.text(0, 3, [add()])),
@@ -69,7 +72,7 @@ const running: Row = {
     const answer = await world.answerTo(peer.endpoint, session.name(0, 1));
     assert(answer !== null);
     okBody(answer);
-    // The lease runs from its end.
+    // The lease period starts when the call finishes.
     await world.advance(leaseMs - 1);
     await world.settle();
     await session.executes(0, 2);
@@ -97,7 +100,7 @@ const expired: Row = {
     assert.deepEqual([clients, sessions, replies, refusals, cachedBytes], [0, 0, 0, 0, 0]);
     headerSays(await session.ask(0, 1, [add(1)]), STATUS.BADSESSION);
     headerSays(await session.ask(0, 2, [add(2)]), STATUS.BADSESSION);
-    // A request at the very moment: in time or not, nothing between.
+    // A request at the moment of expiry either executes normally or is refused without any effect.
     for (const late of [-1, 0, 1, 2]) {
       const other = await new Peer(world, `tool-1${late + 2}`).connect();
       const work = [add(50 + late)];

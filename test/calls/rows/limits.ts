@@ -1,4 +1,7 @@
-/** Limits of steps, requests, replies and kept replies, of sessions and clients. */
+/**
+ * Conformance tests (../slot-conformance.md) for the limits on steps per call, on the sizes of
+ * requests, replies and cached replies, and on the numbers of sessions and clients.
+ */
 import assert from 'node:assert/strict';
 import { STATUS, statusName } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -19,7 +22,7 @@ import type { Row, SeenAnswer } from '../world.ts';
 const steps = (count: number, by: number) => Array.from({ length: count }, () => add(by));
 const grow = (bytes: number) => step('text.grow', { bytes });
 
-/** A call whose envelope has exactly so many bytes. */
+/** Builds a call whose envelope is exactly `bytes` long. */
 const sized = (session: Session, slot: number, sequence: number, bytes: number): string => {
   const named = (to: string): string =>
     session.text(slot, sequence, [step('names.rename', { from: '', to })], {
@@ -50,7 +53,8 @@ const request: Row = {
     const exact = await peer.ask(session.name(0, 1), sized(session, 0, 1, 3_000));
     bodySays(exact, STATUS.OK);
     const { requestBytesMax } = world.options;
-    // Up to what is read at all, and beyond: nobody is told less.
+    // An oversized request gets the same error whether or not it is small enough for the callee to
+    // read.
     for (const bytes of [3_001, requestBytesMax, requestBytesMax + 1]) {
       const answer = await untouched(session, () =>
         peer.ask(session.name(0, 2), sized(session, 0, 2, bytes)),
@@ -121,14 +125,14 @@ const midway: Row = {
     await world.restart();
     sameBody(kept, await session.ask(1, 1, near));
     assert.equal((await world.slot(session.id, 1))?.state, 'done');
-    // Nobody asked to keep it: it is told whole.
+    // If the caller does not ask for caching, the full reply is returned.
     const whole = await session.ask(2, 1, near, { cacheThis: false });
     assert.deepEqual(statuses(whole), ['OK', 'OK', 'OK']);
     await session.executes(0, 2, [add(9)]);
   },
 };
 
-/** What a result of so many bytes makes of a body: the difference is the same for all. */
+/** Measures the constant number of bytes that a reply body adds to its result text. */
 const bodyBytes = async (session: Session): Promise<number> =>
   JSON.stringify((await session.ask(3, 1, [grow(10)])).reply.body).length - 10;
 
@@ -148,7 +152,7 @@ const exactSizes = async (peer: Peer): Promise<void> => {
   assert.equal((await peer.world.slot(session.id, 0))?.bytes, 0);
   assert.equal(await ask(6, 900, false), 'OK');
   assert.equal(await ask(7, 901, false), 'REP_TOO_BIG');
-  // A step that others follow leaves room for their refusal.
+  // Any step but the last must leave room in the reply for the next step's error.
   const two = await session.ask(1, 1, [grow(600 - frame), grow(10)]);
   assert.equal(statuses(two).join(), 'REP_TOO_BIG_TO_CACHE');
 };
@@ -183,7 +187,7 @@ const edge: Row = {
     const peer = new Peer(world);
     await exactSizes(peer);
     await smallest(peer);
-    // Sessions of a client: the one that was used least recently has to leave, if it is idle.
+    // At a client's session limit, its least recently used session is evicted, if it is idle.
     const crowded = new Peer(await world.other({ sessionsPerClientMax: 2 }));
     const first = await crowded.connect({}, 'owner-a');
     await crowded.world.advance(10);
@@ -195,7 +199,8 @@ const edge: Row = {
     assert.equal(await crowded.world.slot(second.session, 0), null, 'the other was used later');
     await first.executes(0, 2, [add(2)]);
     assert.equal((await crowded.world.totals()).sessions, 2);
-    // Clients: an unconfirmed one leaves first, then one whose lease has run out; nobody else.
+    // At the client limit, an unconfirmed client is evicted first, then one whose lease has
+    // expired. No others are evicted.
     const small = new Peer(await world.other({ clientsMax: 2 }));
     const one = await small.connect({}, 'owner-1');
     const waiting = await small.identify('owner-2');
@@ -217,7 +222,7 @@ const busy: Row = {
   name: 'LIM-EDGE',
   run: async (world) => {
     await edge.run(world);
-    // All sessions are at work: nobody leaves.
+    // If all sessions are busy, none is evicted.
     const full = new Peer(await world.other({ sessionsPerClientMax: 1 }));
     const session = await full.connect();
     const work = [step('slow.read', { gate: 'a' })];
@@ -226,7 +231,7 @@ const busy: Row = {
     bodySays(answer, STATUS.NOSPC);
     await full.world.release('a', 'return');
     bodySays(await session.ask(0, 1, work), STATUS.OK);
-    // The refusal was a result of that number, and stays it.
+    // The refusal is cached as the result for that sequence number.
     sameBody(answer, await full.create(session.clientId, 2));
     bodySays(await full.create(session.clientId, 3), STATUS.OK);
     headerSays(await session.ask(0, 2), STATUS.BADSESSION);

@@ -1,4 +1,8 @@
-/** The requester's half of rows about both sides: against a scripted replier, at two levels. */
+/**
+ * The caller's half of the conformance tests that cover both caller and callee
+ * (../slot-conformance.md). They run against a scripted callee, in the fixtures of
+ * requester-world.ts.
+ */
 import assert from 'node:assert/strict';
 import type { Reply } from '../../../src/base/records/generated/reply.ts';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -68,7 +72,8 @@ const wrongFile: RequesterRow = {
     const call = world.call(work('mine'));
     await world.settle();
     const post = latest(world);
-    // Another call was answered under this very number: somebody has used it twice.
+    // A reply to a different call arrives under this sequence number, which means that the number
+    // was used twice.
     world.answers.set(
       `reply ${post.name}`,
       forge(world, post, { xid: 4711, workDigest: '7'.repeat(64) }),
@@ -79,7 +84,7 @@ const wrongFile: RequesterRow = {
     const second = world.call(work('second'));
     await world.settle();
     assert.equal(latest(world).name, post.name, 'a flagged session takes no new work');
-    // Its end is bounded; the call is told what can be told.
+    // The session is abandoned after a bounded wait, and the call's outcome is reported as unknown.
     await world.advance(1_000);
     assert.equal(kindOf(call), 'unknown');
     world.isAnswering = true;
@@ -108,7 +113,7 @@ const oldNotice: RequesterRow = {
       const header = { ...world.replier.headerOf(post.call, STATUS.OK), ...sizes };
       world.answers.set(`reply ${post.name}`, forge(world, post, { header }));
     };
-    // The newer announcement arrives first; the older one must not bring back what it took.
+    // The newer slot limits arrive first. The older ones must not restore the removed slots.
     answer(second, limits(3, 0, 2));
     await world.settle();
     answer(first, limits(3, 3, 1));
@@ -123,7 +128,7 @@ const oldNotice: RequesterRow = {
       [...world.lying.keys()].map((name) => name.split('.')[1]),
       ['0'],
     );
-    // A newer one that grows again.
+    // A still newer reply raises the limit again.
     answer(latest(world), limits(3, 3, 3));
     await world.settle();
     world.call(work('c'));
@@ -166,7 +171,7 @@ const target: RequesterRow = {
       .map(headerOf)
       .filter((each) => each.acknowledgedGeneration === 1 && each.highest <= 1);
     assert.ok(answer.length > 0, 'the peer is told that nothing above is out');
-    // With nobody calling, a lone header says so.
+    // If no call is waiting to carry the acknowledgement, a header-only request carries it.
     world.isAnswering = false;
     const alone = world.call(work('alone'));
     await world.settle();
@@ -190,7 +195,8 @@ const force: RequesterRow = {
   async run(world) {
     await begin(world);
     const session = headerOf(latest(world)).session;
-    // BAD_HIGH_SLOT: the same work under the same number, told with the highest slot of later.
+    // After BAD_HIGH_SLOT, the same call is resent under the same sequence number, with an updated
+    // `highest` slot.
     world.isAnswering = false;
     const low = world.call(work('low'));
     const high = world.call(work('high'));
@@ -212,8 +218,9 @@ const force: RequesterRow = {
     assert.ok(relabelled);
     assert.equal(relabelled.name, lowPost.name);
     assert.equal(relabelled.call.workDigest, lowPost.call.workDigest);
-    // BADSLOT: the slot might be granted again and old mail let in, so the call stays under its number
-    // until it is answered or its session is given up; nothing new enters that session.
+    // After BADSLOT, the callee might still grant the slot again and accept an old copy of the
+    // call. The call therefore keeps its sequence number until it is answered or the session is
+    // abandoned, and the session takes no new calls.
     world.isAnswering = false;
     const bad = world.call(work('bad'));
     await world.settle();
@@ -245,7 +252,7 @@ const transient: RequesterRow = {
       (...injections: (Injection | null)[]) =>
       (call: Parameters<typeof workOf>[0]): Injection | null =>
         call.steps[0]?.step === 'create-session' ? (injections.shift() ?? null) : null;
-    // DELAY and silence: the same bytes again, the number does not move.
+    // After DELAY or no answer, the identical request is resent with the same sequence number.
     world.replier.script = onCreation(
       { kind: 'opening', status: STATUS.DELAY },
       { kind: 'lose-call' },
@@ -257,7 +264,7 @@ const transient: RequesterRow = {
     assert.equal(creations().length, 4);
     assert.equal(new Set(creations().map(({ text }) => text)).size, 1);
     assert.equal(world.replier.sessions.size, 1);
-    // Success moves it, and so does any other status; STALE_CLIENTID does not.
+    // Success advances the sequence number, as does any other status except STALE_CLIENTID.
     const before = creations().length;
     world.replier.forget(false);
     world.call(work('lost'));
@@ -274,7 +281,7 @@ const transient: RequesterRow = {
       argumentsOf(fresh.call)['clientId'],
       'a number that may be out of step is not used again',
     );
-    // What waiting cannot mend is told at once.
+    // A permanent error is reported immediately.
     world.replier.forget(true);
     const lost: Handle = world.call(work('lost too'));
     await world.settle();
@@ -338,7 +345,8 @@ const denied: RequesterRow = {
     const second = world.call(work('second'));
     await world.advance(1_000);
     assert.deepEqual(did(second.outcome), ['second']);
-    // In the life that made the session: the same bytes never were let in.
+    // The callee has not restarted since it created the session, so it cannot have accepted an
+    // earlier copy of the denied call.
     world.replier.script = () => ({ kind: 'denied', authentication: 3 });
     const third = world.call(work('third'));
     await world.settle();
@@ -347,7 +355,7 @@ const denied: RequesterRow = {
     const between = world.call(work('between'));
     await world.advance(1_000);
     assert.deepEqual(did(between.outcome), ['between']);
-    // By a later life: an earlier one may have let them in.
+    // The callee has restarted, and may have accepted the call before the restart.
     world.replier.life += 1;
     world.replier.script = () => ({ kind: 'denied', authentication: 3 });
     const fourth = world.call(work('fourth'));
@@ -356,7 +364,7 @@ const denied: RequesterRow = {
   },
 };
 
-/** The requester's half of rows about both sides. */
+/** The caller's half of each test that covers both sides. */
 export const halves: readonly RequesterRow[] = [
   echo,
   denied,

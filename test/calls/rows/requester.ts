@@ -1,4 +1,7 @@
-/** Rows CLI-* of the conformance table: against a scripted replier, at two levels (requester-world.ts). */
+/**
+ * The conformance tests for the caller of remote calls (CLI-* in ../slot-conformance.md). They run
+ * against a scripted callee, in the fixtures of requester-world.ts.
+ */
 import assert from 'node:assert/strict';
 import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import { numberOf, workOf, type Injection } from '../scripted-replier.ts';
@@ -38,7 +41,7 @@ const slot: RequesterRow = {
     );
     const waiters = inSession(world).map(({ call }) => numberOf(call));
     assert.deepEqual(waiters, ['first', ...calls.map((_, n) => n)], 'served in order');
-    // Lowest free slot first: with nobody else out, it is slot 0 again and again.
+    // The lowest free slot is used first, so a call always gets slot 0 if no other is outstanding.
     world.isAnswering = true;
     for (let n = 0; n < 3; n++) {
       world.call(work(`alone ${n}`));
@@ -63,7 +66,7 @@ const timeout: RequesterRow = {
     world.letIn(latest(world).name);
     await world.settle();
     assert.deepEqual(did(other.outcome), ['other']);
-    // The reply comes after all: the slot is free again, its caller heard nothing more.
+    // A late reply frees the slot, but does not change the outcome that was already reported.
     world.letIn(name);
     await world.settle();
     assert.equal(late.outcome?.kind, 'unknown');
@@ -72,7 +75,8 @@ const timeout: RequesterRow = {
     await world.settle();
     assert.deepEqual(headerOf(latest(world)).slot, 0);
     assert.equal(headerOf(latest(world)).sequence, 3);
-    // Given up before it was sent: certainly not executed, and no number is used.
+    // A call that times out before it is sent has definitely not run, and consumes no sequence
+    // number.
     world.isAnswering = false;
     const out = [0, 1, 2, 3].map((n) => world.call(work(`out ${n}`)));
     const waiting = world.call(work('waiting'), { deadlineMs: 10 });
@@ -140,7 +144,7 @@ const oldReply: RequesterRow = {
     await world.settle();
     const { name } = latest(world);
     const ignored = world.counters.ignored;
-    // Under its own old names, and where the new call's reply is expected.
+    // Deliver old replies under their original names, and under the name of the new call.
     world.answers.set(`reply ${old.name}`, oldText);
     world.answers.set(`reply ${lostPost.name}`, forge(world, lostPost, {}));
     world.answers.set(`reply ${name}`, oldText);
@@ -185,7 +189,7 @@ const ladder: RequesterRow = {
         text,
       );
     }
-    // The clients are lost too: all three steps of the ladder.
+    // If the callee has also lost its client records, recovery takes all three requests below.
     const before = world.replier.openings.length;
     world.replier.forget(true);
     world.call(work('lost'));
@@ -233,13 +237,14 @@ const unknown: RequesterRow = {
     assert.equal(world.replier.effects.get('plain'), 1);
     world.replier.script = () => null;
     world.replier.forget(true);
-    // The repetition of either meets the loss of the table.
+    // The retries of both calls find that the callee has lost its slot table.
     await world.advance(1_000);
     assert.equal(plain.outcome?.kind, 'unknown');
     assert.deepEqual(did(guarded.outcome), ['guarded']);
     assert.equal(world.replier.effects.get('plain'), 1, 'not issued again');
     assert.equal(world.replier.effects.get('guarded'), 2, 'issued again, as its caller allowed');
-    // It cannot be issued again: that it ran in the lost session is not forgotten over that.
+    // If a guarded call cannot be reissued, its outcome must be unknown, because it may have run in
+    // the lost session.
     world.replier.script = (call) => (workOf(call).length > 0 ? { kind: 'lose-reply' } : null);
     const doubtful = world.call(work('doubtful'), { guarded: true });
     await world.settle();
@@ -260,7 +265,8 @@ const idleLoss: RequesterRow = {
     await begin(world);
     world.replier.forget(true);
     await world.advance(120_000);
-    // Nothing was out when the session went: a call after a long pause must not be in doubt.
+    // No call was outstanding when the session was lost, so the first call after a long pause must
+    // get a definite outcome.
     const next = world.call(work('next'));
     await world.settle();
     assert.deepEqual(did(next.outcome), ['next']);
@@ -294,7 +300,8 @@ const misordered: RequesterRow = {
     await begin(world);
     const refuseWork = (call: Parameters<typeof workOf>[0]): Injection | null =>
       workOf(call).length > 0 ? { kind: 'header', status: STATUS.SEQ_MISORDERED } : null;
-    // The peer does expect the number: the lone header uses it up, the call is certainly not executed.
+    // If the peer does expect this sequence number, a header-only probe consumes it, which
+    // guarantees that the call never runs.
     world.replier.script = refuseWork;
     const hit = world.call(work('hit'));
     await world.settle();
@@ -306,7 +313,8 @@ const misordered: RequesterRow = {
     await world.settle();
     assert.deepEqual(did(next.outcome), ['next']);
     assert.equal(placesOf(world).at(-1), '0.3');
-    // It was executed before the refusal: the header finds other work, and the call gets its reply.
+    // If the call ran before it was refused, the probe finds the number in use, and the call gets
+    // its cached reply.
     let isFirst = true;
     world.replier.script = (call) => {
       if (workOf(call).length === 0 || !isFirst) return null;
@@ -320,7 +328,8 @@ const misordered: RequesterRow = {
     await world.advance(1_000);
     assert.deepEqual(did(executed.outcome), ['executed']);
     assert.equal(world.replier.effects.get('executed'), 1);
-    // Neither: a new session, and nobody guesses a number.
+    // If the probe is refused too, the caller opens a new session instead of guessing a sequence
+    // number.
     const session = headerOf(latest(world)).session;
     world.replier.script = (call) =>
       call.steps[0]?.step === 'sequence' && headerOf({ call } as PostedCall).session === session
@@ -351,7 +360,7 @@ const delay: RequesterRow = {
     assert.equal(new Set(posts.map(({ text }) => text)).size, 1, 'the same file again');
     const gaps = posts.slice(1).map(({ atMs }, index) => atMs - (posts[index]?.atMs ?? 0));
     assert.ok(gaps[0]! >= 50 && gaps[2]! > gaps[0]!, `back-off: ${gaps.join(' ')}`);
-    // DELAY on the second step after the first had its effect.
+    // The second step returns DELAY after the first has taken effect.
     let isFirst = true;
     world.replier.script = (call) => {
       if (workOf(call).length !== 3 || !isFirst) return null;
@@ -405,7 +414,7 @@ const restart: RequesterRow = {
     assert.deepEqual(did(next.outcome), ['next']);
     assert.deepEqual(world.replier.verifiers, verifiers, 'the same life to the peer');
     const session = headerOf(latest(world)).session;
-    // The outbox is lost: nothing of the old session is touched.
+    // If the outbox (the caller's log of sent calls) is lost, the old session is never used again.
     world.isAnswering = false;
     world.call(work('lost'));
     await world.settle();
@@ -422,7 +431,7 @@ const restart: RequesterRow = {
   },
 };
 
-/** Rows that the table gives to the requester alone. */
+/** The tests that cover only the caller. */
 export const rows: readonly RequesterRow[] = [
   slot,
   timeout,

@@ -1,4 +1,8 @@
-/** Growing and shrinking. Where a row speaks of the requester, its half is tested with the requester. */
+/**
+ * Conformance tests (../slot-conformance.md) for growing and shrinking a session's slot table. The
+ * callee announces a target for the highest slot, and the caller acknowledges it by its generation
+ * number. requester-halves.ts tests the caller's side.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -21,7 +25,10 @@ const limitsOf = (answer: SeenAnswer): readonly (number | undefined)[] => {
 
 const work = (slot: number) => [step('text.grow', { bytes: 100 + slot })];
 
-/** Four slots, each with a kept reply, then a target of 1 that nobody has seen. */
+/**
+ * Creates a session with a cached reply in each of four slots, then lowers the target to slot 1.
+ * The caller has not yet seen the new target.
+ */
 const shrinking = async (
   peer: Peer,
 ): Promise<{ session: Session; answerTo: readonly SeenAnswer[] }> => {
@@ -62,7 +69,7 @@ const target: Row = {
       assert.deepEqual(limitsOf(answer), [3, 1, 1], 'each reply carries the wish');
       await world.withdraw(peer.endpoint, session.name(slot, 1));
     }
-    // A lone header reports that nothing above is in use any more.
+    // A header-only request reports that no slot above the target is still in use.
     const lone = await session.ask(0, 2, [], { highest: 0, acknowledgedGeneration: 1 });
     okBody(lone);
     assert.deepEqual(limitsOf(lone), [1, 1, 1]);
@@ -75,13 +82,13 @@ const notEarly: Row = {
   name: 'RSZ-NOT-EARLY',
   run: async (world) => {
     const { session, answerTo: answer } = await shrinking(new Peer(world));
-    // Sent before the notice, with a low highest by chance.
+    // This request predates the new target, and its `highest` is low only by chance.
     await session.ask(0, 3, [add(1)], { highest: 0, acknowledgedGeneration: 0 });
     for (const slot of [2, 3]) await keeps(session, answer, slot);
-    // Knows the notice, but has something above.
+    // This request acknowledges the target, but a higher slot is still in use.
     await session.ask(0, 4, [add(2)], { highest: 3, acknowledgedGeneration: 1 });
     for (const slot of [2, 3]) await keeps(session, answer, slot);
-    // Neither does a number help that was never given.
+    // Acknowledging a generation that was never announced does not shrink the table either.
     await session.ask(0, 5, [add(3)], { highest: 0, acknowledgedGeneration: 2 });
     for (const slot of [2, 3]) await keeps(session, answer, slot);
     await world.restart();
@@ -93,7 +100,7 @@ const acknowledged: Row = {
   name: 'RSZ-ACK',
   run: async (world) => {
     const { session, answerTo: answer } = await shrinking(new Peer(world));
-    // A retry shows nothing, whatever it says.
+    // A retry never counts as an acknowledgement, whatever its header contains.
     sameBody(
       answer[0] as SeenAnswer,
       await session.ask(0, 2, work(0), { highest: 0, acknowledgedGeneration: 1 }),
@@ -131,7 +138,7 @@ const oldNotice: Row = {
       assert.equal(now, wish);
       seen.push(generation ?? -1);
     }
-    // Each change has a generation of its own, so the order of arrival plays no part.
+    // Each change has its own generation number, so replies can safely arrive out of order.
     assert.deepEqual(seen, [1, 2, 3, 3, 4]);
     await world.restart();
     assert.deepEqual(limitsOf(await session.ask(0, 3, [add(4)])), [7, 1, 4]);
@@ -211,10 +218,10 @@ const growth: Row = {
     assert.equal(greedy.granted['highest'], 7);
     const late = await new Peer(world, 'tool-2').connect({ slots: 8 });
     assert.equal(late.granted['highest'], 1, 'what is free of the budget');
-    // The others are asked to give back what is above their share.
+    // Other sessions are asked to return the slots that exceed their share.
     const asked = await greedy.ask(7, 1, [add(1)]);
     assert.deepEqual(limitsOf(asked), [7, 4, 1]);
-    // Nothing grows before they have.
+    // The new session cannot grow until those slots are returned.
     const full = await late.ask(1, 1, [add(2)]);
     assert.deepEqual(limitsOf(full), [1, 1, 0]);
     await greedy.ask(0, 1, [], { highest: 0, acknowledgedGeneration: 1 });
@@ -227,16 +234,16 @@ const growth: Row = {
       assert(highest <= 4, 'never above the budget');
     }
     assert.equal(highest, 4);
-    // The greedy one gets no more by asking for more.
+    // The greedy session cannot regain slots by using all that it has.
     for (let sequence = 1; sequence < 10; sequence += 1)
       assert.deepEqual(limitsOf(await greedy.ask(4, sequence, [add(50 + sequence)])), [4, 4, 1]);
     headerSays(await greedy.ask(7, 2, [add(99)]), STATUS.BADSLOT);
-    // Many sessions: each has one slot at least.
+    // However many sessions there are, each gets at least one slot.
     for (let index = 3; index < 20; index += 1) {
       const session = await new Peer(world, `tool-${index}`).connect({ slots: 8 });
       await session.executes(0, 1);
     }
-    // What ends gives its room back.
+    // Destroying a session returns its slots to the budget.
     bodySays(
       await greedy.peer.opening('destroy-session', { session: greedy.id, force: false }),
       STATUS.OK,

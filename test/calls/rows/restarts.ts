@@ -1,4 +1,7 @@
-/** Restarts of the replier. */
+/**
+ * Conformance tests (../slot-conformance.md) for restarts of the replier, the callee of remote
+ * calls.
+ */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -66,7 +69,7 @@ const dead: Row = {
     sameBody(received, again);
     assert.equal(again.reply.header?.dead, true);
     assert.equal(await world.effects(''), 1);
-    // Its client makes another one.
+    // The client of the dead session can create a new one.
     const made = await peer.create(session.clientId, 2);
     const fresh = new Session(peer, session.clientId, resultOf(made));
     await fresh.executes(0, 1, [add(4)]);
@@ -89,7 +92,8 @@ const alive: Row = {
     bodySays(await mallory.exchange('owner-tool-1'), STATUS.CLID_INUSE);
     await session.executes(0, 2, [add(2)]);
     await session.executes(3, 1, [add(3)]);
-    // Creation goes on where it was: the last one is repeated, the next one is taken.
+    // The `create-session` sequence survives too: the last request is replayed, and the next is
+    // accepted.
     const repeated = resultOf(await peer.create(session.clientId, 1));
     assert.equal((repeated as { session: string }).session, session.id);
     const made = resultOf(await peer.create(session.clientId, 2));
@@ -147,7 +151,7 @@ const foreign: Row = {
       await gone.peer.opening('destroy-session', { session: gone.id, force: false }),
       STATUS.OK,
     );
-    // They lie there when the next life begins.
+    // These calls are already in the mailbox when the replier starts.
     const otherJob = session.text(1, 1, [add(2)], { call: { epoch: 'd'.repeat(64) } });
     await world.restart();
     await world.post(peer.endpoint, session.name(1, 1), otherJob);
@@ -174,7 +178,7 @@ const double: Row = {
     const { peer } = session;
     const received = await session.ask(0, 1, [add(1)]);
     const marked = await session.ask(1, 1, [step('marked.put', { value: 'x' })]);
-    // One is under way, outside.
+    // Leave a call with an `outside` effect in progress.
     await peer.silence(session.name(2, 1), session.text(2, 1, [step('slow.act', { gate: 'a' })]));
     const lives = [received.reply.life];
     const check = async (): Promise<void> => {
@@ -189,7 +193,7 @@ const double: Row = {
     for (let times = 0; times < 3; times += 1) await world.restart();
     await check();
     if (world.files !== undefined)
-      // Killed at each of its acts in turn (over a real disk at every third), twice at the same one.
+      // Kill the replier twice at each crash point of its startup in turn.
       for (let act = 0; ; act += 1) {
         const hasDied = await world.files.restartAndKill(act);
         if (!hasDied) break;
@@ -205,7 +209,7 @@ const double: Row = {
   },
 };
 
-/** The one line that has moved this slot, damaged. */
+/** Corrupts the journal line that `isIt` selects, and asserts that there is exactly one. */
 const damageLine = async (
   files: FileLevel,
   isIt: (line: string) => boolean,
@@ -255,7 +259,7 @@ const corrupt: Row = {
       const fresh = await session.peer.connect({}, `owner-again-${index}`);
       await fresh.executes(0, 1, [add(100 + index)]);
     }
-    // An effect is gone, or the numbers of the lives: nobody may go on from there.
+    // The replier must refuse to start if its journal has lost an effect or its generation numbers.
     const refuses = async (change: () => Promise<void>): Promise<void> => {
       await files.kill();
       const before = await files.journal();
@@ -290,7 +294,8 @@ const mass: Row = {
       const peers = Array.from({ length: count }, () => new Peer(world, `tool-${(made += 1)}`));
       const together = async (text: (index: number) => string, name: (index: number) => string) => {
         for (const [index, peer] of peers.entries())
-          // What lies there already is seen by the next life anyhow.
+          // A call that is already in the mailbox need not be posted again: the restarted replier
+          // will find it.
           if (!(await world.files?.read(peer.endpoint, 'call', `${name(index)}.json`)))
             await world.post(peer.endpoint, name(index), text(index));
         await world.settle();
@@ -336,10 +341,11 @@ const mass: Row = {
         sameBody(first[index] as SeenAnswer, received);
       for (const received of await ask(2)) okBody(received);
       const { replies, refusals } = await world.totals();
-      // Nobody has taken anything away: two openings, two numbers of the slot, the first one refused.
+      // No caller has removed its answers. Each has up to two replies from opening its session, two
+      // from its slot, and a refusal of the slot's first call.
       assert(replies <= 4 * made && refusals <= made, 'within bounds');
     }
-    // On a host without the table.
+    // Simulate a restart on a host that does not have the slot table.
     const moved = await world.other({});
     const stranger = new Session(new Peer(moved, 'tool-1'), '', { session: 'ab'.repeat(16) });
     for (const sequence of [1, 2, 7])

@@ -1,4 +1,4 @@
-/** Retries and kept replies. */
+/** Conformance tests (../slot-conformance.md) for retried calls and cached replies. */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -32,7 +32,7 @@ const fine: Row = {
     for (let times = 0; times < 3; times += 1)
       sameBody(renamed, await renewing(session, () => session.ask(1, 2, work)));
     assert.equal(await world.effects(session.peer.digestOf(work)), 1);
-    // Under another number it would have been refused.
+    // Under a new sequence number, the rename really runs again, and fails.
     bodySays(await session.ask(1, 3, work), STATUS.REFUSED_BY_PROCEDURE);
   },
 };
@@ -47,7 +47,8 @@ const failed: Row = {
     const illegal = [step('no.such', {})];
     const unknown = await session.ask(1, 1, illegal);
     bodySays(unknown, STATUS.OP_ILLEGAL);
-    // Its cause is repaired: the name is there now.
+    // Remove the cause of the failure by creating the name. A retry must still get the cached
+    // failure.
     await session.ask(2, 1, [make('late')]);
     sameBody(refused, await session.ask(0, 1, work));
     sameBody(unknown, await session.ask(1, 1, illegal));
@@ -92,7 +93,7 @@ const uncached: Row = {
   run: async (world) => {
     const session = await new Peer(world).connect({ replyBytes: 4_000, cachedReplyBytes: 500 });
     const change = { cacheThis: false };
-    // What fits is kept although nobody asked.
+    // A reply that fits in the cache is cached even if the caller did not ask for that.
     const small = await session.ask(0, 1, [add(1)], change);
     sameBody(small, await session.ask(0, 1, [add(1)], change));
     const work = [step('text.grow', { bytes: 2_000 })];
@@ -162,7 +163,7 @@ const headerOf = (answer: SeenAnswer): readonly (number | undefined)[] => {
   return [highest, target, resizeGeneration];
 };
 
-/** Bytes of a result that fills the reply limit exactly. */
+/** Returns the result size that makes a reply body exactly `limit` bytes long. */
 const fill = async (session: Session, limit: number): Promise<number> => {
   const answer = await session.ask(1, 1, [step('text.grow', { bytes: 100 })]);
   return limit - JSON.stringify(answer.reply.body).length + 100;

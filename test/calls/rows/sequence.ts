@@ -1,4 +1,7 @@
-/** The sequence check. */
+/**
+ * Conformance tests (../slot-conformance.md) for the callee's checks of each call's session, slot
+ * and sequence number.
+ */
 import assert from 'node:assert/strict';
 import { STATUS, statusName, type RpcStatus } from '../../../src/coordinator/rpc/rules/status.ts';
 import {
@@ -37,7 +40,8 @@ const next: Row = {
     const { peer } = session;
     for (let sequence = 1; sequence <= 5; sequence += 1)
       await renewing(session, () => session.executes(0, sequence, [add(sequence)]));
-    // Its requester lets go of n, and says so with n + 1: nothing of n is left.
+    // The caller withdraws call n, and acknowledges its reply by sending n + 1. No answer to n may
+    // remain.
     await peer.tell(session.name(0, 6), session.text(0, 6, [add(6)]));
     await world.withdraw(peer.endpoint, session.name(0, 6));
     await peer.tell(session.name(0, 7), session.text(0, 7, [add(7)]));
@@ -71,7 +75,7 @@ const errorNotKept: Row = {
     const early = await peer.tell(session.name(0, 3), session.text(0, 3, [add(3)]));
     assert(early !== null);
     headerSays(early, STATUS.SEQ_MISORDERED);
-    // The refusal stays where it is.
+    // Leave the refusal in the mailbox. It must not block call 3 once that call is in order.
     await session.executes(0, 2, [add(2)]);
     const answer = await session.ask(0, 3, [add(3)]);
     okBody(answer);
@@ -94,7 +98,7 @@ const independent: Row = {
         const place = (index * 5 + turn) % 16;
         await sessions[place % 2]?.executes(place >> 1, turn + 1, [add((work += 1))]);
       }
-    // All at once.
+    // Use all slots of both sessions concurrently.
     for (const session of sessions)
       for (let slot = 7; slot >= 0; slot -= 1)
         await world.post(
@@ -133,7 +137,7 @@ const badSession: Row = {
     for (const each of answer) {
       headerSays(each, STATUS.BADSESSION);
       const { highest, target, resizeGeneration, dead } = each.reply.header ?? {};
-      // An existing session of somebody else looks like none.
+      // Another client's session is indistinguishable from a nonexistent one.
       assert.deepEqual([highest, target, resizeGeneration, dead], [0, 0, 0, false]);
       assert.equal(each.reply.body, null);
     }
@@ -188,7 +192,10 @@ const position: Row = {
   },
 };
 
-/** Faults in the order in which they are looked for, and how a request gets each. */
+/**
+ * The defects that a request can have, in the order in which the callee checks them, each with its
+ * status.
+ */
 const FAULTS: readonly (readonly [string, RpcStatus])[] = [
   ['session', STATUS.BADSESSION],
   ['operations', STATUS.TOO_MANY_OPS],
@@ -200,12 +207,16 @@ const FAULTS: readonly (readonly [string, RpcStatus])[] = [
   ['room', STATUS.REP_TOO_BIG],
 ];
 
-/** Slot 0 stands at 1; a request with every fault that is named. */
+/**
+ * Builds the name and text of a request that has all the named defects. Assumes that slot 0 is at
+ * sequence number 1.
+ */
 const faulty = (session: Session, names: readonly string[]): [string, string] => {
   const has = (name: string): boolean => names.includes(name);
   const id = has('session') ? 'cd'.repeat(16) : session.id;
   const slot = has('slot') ? 9 : 0;
-  // A false retry has the number of the last request, a gap none that fits; any other is the next.
+  // A misordered request skips ahead, a false retry reuses the last sequence number, and any other
+  // request uses the next one.
   const sequence = has('sequence') ? 77 : has('digest') ? 1 : 2;
   const header = {
     ...session.header(slot, sequence).arguments,

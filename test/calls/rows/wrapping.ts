@@ -1,4 +1,7 @@
-/** Numbers of 32 bits: where they wrap, and how they may be written. */
+/**
+ * Conformance tests (../slot-conformance.md) for the 32-bit numbers in calls: how they wrap around,
+ * and which spellings are valid.
+ */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { ACCEPT, STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -52,7 +55,8 @@ const creations: Row = {
     sameBody(zero, await peer.create(clientId, 0));
     bodySays(await peer.create(clientId, 1), STATUS.OK);
     assert.equal((await world.totals()).sessions, 3);
-    // First number 0: the contrived entry is the one before.
+    // If the first valid sequence number is 0, the client's initial placeholder entry has the
+    // number before it, 2^32 - 1.
     const other = await peer.identify('owner-b');
     await world.presetCreation(other.clientId, LAST);
     bodySays(await peer.create(other.clientId, LAST), STATUS.SEQ_MISORDERED);
@@ -61,7 +65,10 @@ const creations: Row = {
   },
 };
 
-/** A right seal around text that JSON.parse alone would accept or round. */
+/**
+ * Edits an envelope's text and recomputes its digest, to test spellings that `JSON.parse` alone
+ * would accept or round.
+ */
 const resealed = (text: string, find: string, put: string): string => {
   const body = text.slice(0, text.lastIndexOf(',"digest":"')).replace(find, put);
   assert(body.includes(put), 'the text was changed');
@@ -100,11 +107,11 @@ const canonical: Row = {
         const text = resealed(right, `"${key}":0`, `"${key}":${spelling}`);
         acceptSays(await peer.ask(session.name(0, 1), text), ACCEPT.GARBAGE_ARGS);
       }
-    // The name says one thing and the text another.
+    // The file's name does not match its contents.
     for (const name of [session.name(0, 2), session.name(1, 1), `${'ab'.repeat(16)}.0.1`])
       acceptSays(await untouched(session, () => peer.ask(name, right)), ACCEPT.GARBAGE_ARGS);
     acceptSays(await peer.ask(peer.openingName(), right), ACCEPT.GARBAGE_ARGS);
-    // Written so, a name is none.
+    // File names with leading zeros or out-of-range numbers are not treated as calls.
     const { noise } = await world.totals();
     for (const name of [`${session.id}.0.01`, `${session.id}.00.1`, `${session.id}.0.4294967297`])
       await peer.silence(name, right);

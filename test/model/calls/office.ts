@@ -1,6 +1,7 @@
 /**
- * Mail of many endpoints in memory, by the names that files would have, with losses; and the bound on
- * what may lie there, judged after every single change.
+ * An in-memory, lossy transport for the calls and answers of many endpoints. Messages have the
+ * names that their files would have. After every change, it checks that the stored messages are
+ * within their bounds.
  */
 import assert from 'node:assert/strict';
 import { stemOf } from '../../../src/coordinator/rpc/mail-directories.ts';
@@ -15,11 +16,14 @@ import type {
   ReplierMail,
 } from '../../../src/base/ports/mail.ts';
 
-/** Of one session, and of one sender outside of any, how many files and bytes may lie there. */
+/**
+ * Limits the number and size of stored messages for each session, and for each sender's requests
+ * outside any session.
+ */
 export interface Bounds {
   readonly slots: number;
   readonly requestBytes: number;
-  /** Of a whole reply file. */
+  /** The maximum size of a whole reply file. */
   readonly replyBytes: number;
 }
 
@@ -30,7 +34,10 @@ interface Piece extends Announcement {
 
 type Counts = Record<MailKind, number>;
 
-/** Who looks at it: a replier at all its calls, a requester at the answers of its peer. */
+/**
+ * Returns the key of a message's mailbox. A callee has one mailbox for all calls, and a caller has
+ * one for each peer's answers.
+ */
 const boxOf = ({ from, to, kind }: Pick<Piece, 'from' | 'to' | 'kind'>): string =>
   kind === 'call' ? to : `${to} ${from}`;
 
@@ -39,7 +46,7 @@ const never = (): Promise<never> => new Promise(() => undefined);
 export class Office {
   private readonly bounds: Bounds;
   private readonly loses: (kind: MailKind) => boolean;
-  /** By who looks, then by sender, kind and stem. */
+  /** The messages, keyed by mailbox, then by sender, kind and file name stem. */
   private readonly boxes = new Map<string, Map<string, Piece>>();
   private readonly counts = new Map<string, Counts>();
   private readonly waiting = new Map<string, Set<() => void>>();
@@ -55,7 +62,7 @@ export class Office {
     this.loses = loses;
   }
 
-  /** For one requester and its peer. */
+  /** Creates the transport through which `endpoint` calls `peer`. */
   requester(endpoint: string, peer: string, life: Life): MailPort {
     return new Port(this, endpoint, life, boxOf({ from: peer, to: endpoint, kind: 'reply' }));
   }
@@ -97,11 +104,11 @@ export class Office {
     if (piece === undefined) return;
     box.delete(key);
     this.count(piece, -1);
-    // A call that is gone takes its answer with it.
+    // Wake the callee, so that it removes its answer to the withdrawn call.
     if (kind === 'call') this.wake(to);
   }
 
-  /** Calls of an endpoint that begins a new life. */
+  /** Removes the old calls of an endpoint that is restarting. */
   clearCalls(endpoint: string): void {
     for (const box of this.boxes.values())
       for (const { from, to, kind, name } of box.values())
@@ -151,7 +158,7 @@ export class Office {
   }
 }
 
-/** One life of a process. */
+/** The clock and liveness of one simulated process. */
 export interface Life {
   readonly clock: Clock;
   readonly isAlive: () => boolean;

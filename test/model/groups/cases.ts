@@ -1,4 +1,7 @@
-/** The cases that the seeds must reach, and a text of a history for whoever reads a failure. */
+/**
+ * Defines the cases that the random group tests must reach, and formats a recorded history for
+ * failure messages.
+ */
 import type { Answer } from './check-pairs.ts';
 import { isOrderly } from './checker.ts';
 import { endOf, Facts, hasReturned } from './facts.ts';
@@ -129,7 +132,7 @@ const SHOWN = [
 ];
 const SHOWN_OF_RESULT = ['op', 'data', 'kind', 'status', 'text', 'members', 'gone', 'id', 'joined'];
 
-/** One line for each entry, in their order. Members are shown as m0, m1 and so on. */
+/** Formats a history with one line per entry, in order. Members are shown as m0, m1 and so on. */
 export const describeHistory = (history: History, violations: readonly string[]): string => {
   const { operations, views, looks, incidents, damaged } = history;
   const resultOf = ({ result, failure }: Operation): string =>

@@ -1,4 +1,7 @@
-/** Rules 1 and 2: a collective is made of the expected members and round, and recovery tells the truth. */
+/**
+ * Checks rules 1 and 2 of checker.ts: a collective combines the values of the expected members and
+ * round, and recovery reports the membership accurately.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { endOf, hasReturned, isGivenUp, type Facts } from './facts.ts';
 import type { Collective, Recover, Tagged } from './history.ts';
@@ -19,8 +22,9 @@ const stepsOf = (facts: Facts, member?: string): (Collective | Recover)[] =>
   );
 
 /**
- * The members that the program expects: those of its last recovery or failure with `view`. At first it
- * expects everybody whom it had seen when it last looked, also those that were gone by then.
+ * Returns the members that the program expects: those reported by its last recovery or `view`
+ * failure. Before either, it expects every member seen up to the time it last read the membership,
+ * including any that had left.
  */
 const seenBefore = (facts: Facts, { member, began }: Collective): readonly string[] => {
   const steps = stepsOf(facts, member);
@@ -34,7 +38,7 @@ const seenBefore = (facts: Facts, { member, began }: Collective): readonly strin
   return telling?.ended?.members ?? [...new Set(facts.seen(member, lookedAt).flat())];
 };
 
-/** The values in a result by the ranks of their senders, or null if it has the wrong form. */
+/** Returns the values in a result, keyed by sender rank, or null if the result is malformed. */
 const arrivalsOf = (
   operation: Collective,
   notified: readonly string[],
@@ -58,7 +62,7 @@ const checkResult = (facts: Facts, operation: Collective, used: Set<string>): vo
     other.root === root &&
     (other.round === round || other.round === null || round === null) &&
     other.failure?.reason !== 'E_USAGE' &&
-    // A round that one survivor has completed fails for no other with these reasons.
+    // If one survivor completes a round, no other may fail that round for these reasons.
     !(
       ['view', 'broken', 'mismatch'].includes(other.failure?.reason ?? '') &&
       other.ended?.members.includes(member) === true
@@ -90,13 +94,13 @@ const checkResult = (facts: Facts, operation: Collective, used: Set<string>): vo
   }
 };
 
-/** Whether something has happened since the member's last recovery that leaves the members at odds. */
+/** Whether anything since the member's last recovery could have put the members out of step. */
 const hasCauseToBreak = (facts: Facts, operation: Collective | Recover): boolean => {
   const { member, began } = operation;
   const recovery = facts
     .all('recover', member)
     .findLast((each) => hasReturned(each) && endOf(each) < began.at);
-  // A member learns of a recovery that it has given up when it tries again.
+  // If a member abandons a recovery, it learns the outcome only on its next attempt.
   const sinceAt = facts
     .all('collective', member)
     .findLast((each) => each.began.at < (recovery?.began.at ?? 0))?.began.at;
@@ -107,7 +111,7 @@ const hasCauseToBreak = (facts: Facts, operation: Collective | Recover): boolean
     if (other.type === 'recover') return !hasReturned(other) || endOf(other) > began.at;
     if (other.flaw === 'unfit-for-all') return hasChanged || facts.hasSeenLoss(member, 0, Infinity);
     const isOwn = isGivenUp(other) || other.failure?.reason === 'E_RECORD';
-    // Root fails the round if the file of its outcome is hit while it is being written.
+    // Root fails the round if the outcome file is damaged while it is being written.
     const isHit = other.failure !== undefined && facts.history.damaged.includes(other.id);
     return isOwn || isHit || other.flaw !== null || other.round === null;
   };
@@ -125,7 +129,8 @@ const isExplained = (facts: Facts, operation: Collective | Recover): boolean => 
   if (failure?.reason === 'E_USAGE') return operation.flaw?.startsWith('unfit') === true;
   if (failure?.reason === 'E_RECORD')
     return facts.history.damaged.some((id) => facts.history.operations[id]?.type === 'collective');
-  // Those that have joined before the program's last look do not fail its first collective.
+  // Members that joined before the program last read the membership must not make its first
+  // collective fail.
   if (stepsOf(facts, member)[0] === operation && operation.round !== null) {
     const notified = seenBefore(facts, operation);
     const seen = facts.seen(member, endOf(operation));
@@ -173,7 +178,7 @@ const checkRecovery = (facts: Facts, operation: Recover): void => {
     });
     facts.demand(notified === truth, operation, `says ${notified}, instead of ${truth}`);
   }
-  // The attempts that the member has given up belong to the same step.
+  // Attempts that the member abandoned count as part of the same recovery.
   const sinceAt = earlier.findLast((each) => each.type !== 'recover' || !isGivenUp(each))?.began.at;
   const agrees = (other: Recover): boolean =>
     !hasReturned(other) ||

@@ -1,4 +1,7 @@
-/** Rule 3: the messages and calls between two healthy members do not depend on a third. */
+/**
+ * Checks rule 3 of checker.ts: messages and calls between two healthy members do not depend on any
+ * third member.
+ */
 import { isDeepStrictEqual } from 'node:util';
 import { endOf, hasReturned, isGivenUp, type Facts } from './facts.ts';
 import type { Call, Receive, Send, Sight, Tagged } from './history.ts';
@@ -17,11 +20,14 @@ export interface Answer {
   readonly result?: { readonly value: Tagged; readonly ticket?: number };
 }
 
-/** How long a receive may outlast the moment at which its member has seen the sender go. */
+/** How long a receive may keep waiting after its member has seen the sender leave the view. */
 const NOTICE_MS = 1_000;
-/** How long a member looks for the sign that another one has called `leave`. */
+/** How long a member may take to determine whether a departed member called `leave`. */
 const VERDICT_MS = 2_000;
-/** How long all members wait before a receive gives up on an answer that a finished member owes. */
+/**
+ * How long all members must be waiting before a receive gives up on an answer from a member that
+ * has finished.
+ */
 const ALL_IDLE_MS = 5_000;
 
 const messageOf = (receive: Receive): Message | undefined => receive.result as Message | undefined;
@@ -32,8 +38,9 @@ const isFor = ({ member, from, tag, ranks }: Receive, send: Send): boolean =>
   (from === null ? ranks.includes(send.member) : from === send.member);
 
 /**
- * A communicator that is made after a recovery gets no message from before it. A message that is sent
- * while either member recovers may count as old or as new.
+ * Classifies a message as sent before (`old`) or after (`new`) the receiver's last recovery. A
+ * communicator created after a recovery receives no old messages. A message sent while either
+ * member is recovering may count as either.
  */
 const ageOf = (facts: Facts, receive: Receive, send: Send): 'old' | 'new' | 'either' => {
   const own = facts.all('recover', receive.member).filter((each) => endOf(each) < receive.began.at);
@@ -50,7 +57,7 @@ const ageOf = (facts: Facts, receive: Receive, send: Send): 'old' | 'new' | 'eit
   return members.includes(send.member) && send.id < (partner?.id ?? 0) ? 'old' : 'either';
 };
 
-/** Whether a member that the receive waits for has been in a recovery that the receiver still owes. */
+/** Whether a possible sender has entered a recovery that the receiver has not yet completed. */
 const isSenderRecovering = (facts: Facts, receive: Receive): boolean => {
   const { member, from, ranks, began } = receive;
   const own = facts
@@ -101,7 +108,10 @@ const checkArrival = (facts: Facts, receive: Receive, waiting: readonly Send[]):
   facts.demand(overtaken === undefined, receive, `has got ${send.id} before ${overtaken?.id}`);
 };
 
-/** Whether a receive from anybody may fail with `view`. A member that has finished is no cause by itself. */
+/**
+ * Whether a receive from any sender may fail with `view`. A member finishing normally is not a
+ * sufficient cause.
+ */
 const mayHaveNoSender = (facts: Facts, receive: Receive): boolean => {
   const { member, ranks, began, ended } = receive;
   const since = facts.seen(member, endOf(receive)).slice(facts.seen(member, began.at).length - 1);
@@ -115,7 +125,7 @@ const mayHaveNoSender = (facts: Facts, receive: Receive): boolean => {
   );
 };
 
-/** By when a receive must have ended because of this view. */
+/** Returns the time by which this view change must end the receive, or Infinity if it need not. */
 const dueMsOf = (
   facts: Facts,
   { member, from, ranks }: Receive,
@@ -130,7 +140,7 @@ const dueMsOf = (
   return isHopeless ? ms + VERDICT_MS + NOTICE_MS : Infinity;
 };
 
-/** A member's receives follow one another. */
+/** Checks one receive. Assumes that a member's receives never overlap. */
 const checkReceive = (facts: Facts, receive: Receive): void => {
   const { member, from, failure, began, ended } = receive;
   const { damaged, views, incidents } = facts.history;
@@ -157,7 +167,7 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
     (failure.reason === 'broken' && isSenderRecovering(facts, receive)) ||
     facts.isExcused(receive);
   facts.demand(isExplained, receive, 'has failed without a cause');
-  // A signal may have aborted before the receive began.
+  // Cancelled receives are exempt, because the signal may have been aborted before they started.
   if (failure.reason === 'view' || failure.reason === 'deadline') {
     const missed = waiting.find((send) => endOf(send) < began.at);
     facts.demand(missed === undefined, receive, `has not got message ${missed?.id}`);
@@ -174,7 +184,10 @@ const checkReceive = (facts: Facts, receive: Receive): void => {
   facts.demand(ended.ms < Math.min(...dues), receive, 'has outlasted its senders');
 };
 
-/** A rank is refused only until a refusal has told the caller of the last loss. */
+/**
+ * Whether a call by rank may be refused because the ranks have shifted. This is allowed only until
+ * a refusal has informed the caller of the latest lost member.
+ */
 const mayRankHaveShifted = (facts: Facts, call: Call): boolean => {
   const telling = facts
     .all('call', call.member)
@@ -212,7 +225,10 @@ const checkCall = (facts: Facts, call: Call): void => {
   facts.demand(isExplained, call, `between healthy members has ended as ${outcome}`);
 };
 
-/** The state of a `journal` procedure belongs to a rank, so this asks only members that have kept theirs. */
+/**
+ * Checks that the `ticket` procedure never returns a number twice. The state of a `journal`
+ * procedure belongs to a rank, so this skips members whose rank has changed.
+ */
 const checkTickets = (facts: Facts): void => {
   const given = new Set<string>();
   for (const call of facts.all('call')) {

@@ -1,19 +1,24 @@
 /**
- * Judges a history by the four rules of a group. It uses no code of the product.
+ * Checks the recorded history of a simulated group against four rules, without using any flockstep
+ * code.
  *
- * 1. A collective returns a value only if it was made from the members and the round that its caller expects.
- * 2. Recovery is one step that the survivors take together. It gives the new ranks, and says who is gone.
- * 3. What two healthy members have between them does not depend on a third.
- * 4. A value arrives as it was sent, or is refused at the sender. Its file is removed when it has arrived.
+ * 1. A collective returns a value only if it was computed from the members and the round that its
+ *    caller expects.
+ * 2. Recovery is a single step that the survivors take together. It reports the new ranks and the
+ *    departed members.
+ * 3. Messages and calls between two healthy members do not depend on a third.
+ * 4. A value arrives unchanged, or is rejected at the sender. Its file is removed after delivery.
  *
- * Besides, nothing waits for ever, and nothing fails without a cause.
+ * In addition, no operation may block forever or fail without a cause.
  */
 import { checkCollectives } from './check-collectives.ts';
 import { checkPairs, type Answer } from './check-pairs.ts';
 import { Facts, isGivenUp, OWN_END } from './facts.ts';
 import type { History } from './history.ts';
 
-/** Whether nobody has died, no file was damaged, and nothing that carries a value was given up. */
+/**
+ * Whether no member died, no file was damaged, and no operation that carries a value was abandoned.
+ */
 export const isOrderly = ({ incidents, operations, damaged, mountRefusedAt }: History): boolean =>
   mountRefusedAt === undefined &&
   damaged.length === 0 &&

@@ -1,4 +1,7 @@
-/** The messages and calls of one member's program, which run beside its collectives. */
+/**
+ * Generates the errands of a member in the random group tests: the messages and calls that run
+ * alongside its collectives.
+ */
 import type { CallResult, Communicator, Procedures } from '../../../src/index.ts';
 import type { Call, Receive, Send, Tagged } from './history.ts';
 import { cancel, drawValue, type Recorder } from './recorder.ts';
@@ -31,7 +34,7 @@ export class Errands {
   private readonly context: ProgramContext;
   private readonly first: Communicator;
   private readonly ending = new AbortController();
-  /** Calls that begin at the moment when the members have changed. */
+  /** Calls that were started immediately after a membership change. */
   private readonly afterChanges: Promise<void>[] = [];
   private readonly running: Promise<unknown>;
 
@@ -41,7 +44,7 @@ export class Errands {
     this.running = Promise.all([this.runErrands(), this.listen()]);
   }
 
-  /** Waits for the errands that have begun, and takes all messages that have arrived. */
+  /** Waits for the errands in progress, then receives all messages that have arrived. */
   async finish(): Promise<void> {
     const { member, recorder } = this.context;
     cancel(this.ending);

@@ -1,9 +1,9 @@
-/** Questions about a history that several rules of the checker ask. */
+/** Queries on the recorded history of a simulated group, shared by the rules in checker.ts. */
 import type { History, Incident, Operation } from './history.ts';
 
 export type OperationOf<Type> = Extract<Operation, { type: Type }>;
 
-/** The reasons with which a member's own end fails its operations. */
+/** The error codes with which operations fail when their own member terminates. */
 export const OWN_END = [
   'E_INTERRUPTED',
   'E_CONTROL',
@@ -41,7 +41,7 @@ export class Facts {
     if (!holds) this.violations.push(`operation ${id}, a ${type} of ${member}, ${what}${failed}`);
   }
 
-  /** Whether nothing that may end the member has happened to it before `at`. */
+  /** Whether the member was free of potentially fatal incidents before `at`. */
   isHealthy(member: string, at = Infinity): boolean {
     const { mountRefusedAt = Infinity } = this.history;
     return at <= mountRefusedAt && !this.isDoomed(member, at) && !this.hasJoinedTooLate(member);
@@ -53,7 +53,10 @@ export class Facts {
     );
   }
 
-  /** Whether `witness` must know that the member has called `leave`, once it sees it gone. */
+  /**
+   * Whether `witness`, once it sees the member gone, must be able to tell that the member called
+   * `leave`.
+   */
   hasFinished(member: string, witness: string): boolean {
     const { incidents, mountRefusedAt } = this.history;
     const dooms = incidents.filter((each) => each.member === member && DOOMS.includes(each.kind));
@@ -64,7 +67,10 @@ export class Facts {
     );
   }
 
-  /** The job stops when all its members leave, also for those that are joining at that moment. */
+  /**
+   * Whether the member joined while all the others were leaving. The job then stops for the joiner
+   * too.
+   */
   private hasJoinedTooLate(member: string): boolean {
     const [first = []] = this.seen(member);
     const others = first.filter((id) => this.seen(id)[0]?.join() !== first.join());
@@ -73,7 +79,10 @@ export class Facts {
     return others.length > 0 && others.every((id) => this.isDoomed(id, metAt(id)));
   }
 
-  /** Whether the operation has failed for a reason that every kind of operation has. */
+  /**
+   * Whether the operation failed for a reason that is valid for any operation: a deadline, a
+   * cancellation or its member's termination.
+   */
   isExcused(operation: Operation): boolean {
     const { member, failure } = operation;
     const hasEnded = OWN_END.includes(failure?.reason ?? '');
@@ -87,12 +96,12 @@ export class Facts {
       .map(({ members }) => members);
   }
 
-  /** The moment of the member's last look before `at`. */
+  /** Returns when the member's program last read the membership before `at`. */
   lookedAt(member: string, at: number): number {
     return this.history.looks.findLast((look) => look.member === member && look.at < at)?.at ?? at;
   }
 
-  /** Whether this member has seen another one go between these moments. */
+  /** Whether this member saw another member leave the view between these moments. */
   hasSeenLoss(member: string, fromAt: number, untilAt: number): boolean {
     const before = this.seen(member, fromAt).length;
     const lists = this.seen(member, untilAt).slice(Math.max(0, before - 1));

@@ -1,4 +1,7 @@
-/** What the programs of one run did and saw. Members are named by their ids. */
+/**
+ * Types for the history of a random group test: what each member's program did and observed.
+ * Members are identified by their IDs.
+ */
 
 /** `at` orders all entries of a history, and `ms` is virtual time. */
 export interface Moment {
@@ -12,7 +15,7 @@ export interface Failure {
   readonly text: string;
 }
 
-/** Every value names the operation that has sent it. */
+/** A value tagged with the ID of the operation that sent it. */
 export interface Tagged {
   readonly op: number;
   readonly data: unknown;
@@ -22,7 +25,7 @@ interface Begun {
   readonly id: number;
   readonly member: string;
   readonly began: Moment;
-  /** The members of the last view before the beginning. */
+  /** The members of the latest view when the operation started. */
   readonly members: readonly string[];
   /** Whether the operation has a deadline or a signal. */
   readonly isLimited: boolean;
@@ -45,17 +48,23 @@ export interface Collective extends Begun {
   readonly type: 'collective';
   readonly kind: Kind;
   readonly root: number | null;
-  /** The place in the program. Null for a new member, which takes part in whatever the others repeat. */
+  /**
+   * The collective's index in the program. Null for a new member, which joins whichever collective
+   * the others are repeating.
+   */
   readonly round: number | null;
   /** The shares of a scatter, and otherwise one value. */
   readonly values: readonly Tagged[];
-  /** `unfit`: the value cannot travel. `unfit-for-all`: nor can the others'. `odd`: another kind or root. */
+  /**
+   * A deliberate mistake. `unfit`: this member's value cannot be sent. `unfit-for-all`: no member's
+   * value can. `odd`: this member uses a different kind of collective or a different root.
+   */
   readonly flaw: 'unfit' | 'unfit-for-all' | 'odd' | null;
 }
 
 export interface Recover extends Begun {
   readonly type: 'recover';
-  /** The round that the program would repeat. Null if it knows that it needs another member's state. */
+  /** The round that the program would repeat, or null if it first needs another member's state. */
   readonly round: number | null;
 }
 
@@ -73,7 +82,10 @@ export interface Receive extends Begun {
   readonly tag: number | null;
   /** The members of the communicator. */
   readonly ranks: readonly string[];
-  /** Whether the communicator is the program's first one. Any other is made for this receive. */
+  /**
+   * True if the receive uses the program's first communicator, false if it uses a newly created
+   * one.
+   */
   readonly isByFirst: boolean;
 }
 
@@ -89,8 +101,9 @@ export interface Call extends Begun {
 export type Operation = Collective | Recover | Send | Receive | Call;
 
 /**
- * Between `draining` and `drained`, a member takes all messages that are in its inbox. `finishing` is a
- * call of `leave`, and `leaving` is the disposal of a member whose program has not called it.
+ * An event that affects a member. Between `draining` and `drained`, the member receives all
+ * messages in its inbox. `finishing` means that its program called `leave`, and `leaving` that it
+ * was disposed of without that call.
  */
 export interface Incident extends Moment {
   readonly member: string;
@@ -114,15 +127,18 @@ export interface History {
   readonly operations: Operation[];
   /** The events `joined` and `view`. */
   readonly views: Sight[];
-  /** Each time that a program has read its members, or has made a communicator. */
+  /** An entry for each time a program read the membership or created a communicator. */
   readonly looks: Sight[];
   readonly incidents: Incident[];
-  /** Each time that a procedure has run: where, for whom, and with what. */
+  /** An entry for each execution of a procedure, with the callee, the caller and the argument. */
   readonly runs: { readonly member: string; readonly caller: string; readonly value: Tagged }[];
   /** The operations whose values were in a file that was damaged or removed. */
   readonly damaged: number[];
   /** The names in `payloads/` after all members have ended. */
   readonly leftFiles: string[];
-  /** When the lock's proof began that the drawn stale reads have failed. That ends the whole job. */
+  /**
+   * If injected stale reads made a lock proof fail, the moment when that proof started. Such a
+   * failure ends the whole job.
+   */
   mountRefusedAt?: number;
 }

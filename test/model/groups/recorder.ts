@@ -1,4 +1,6 @@
-/** Performs the operations of programs, and writes them into a history. */
+/**
+ * Performs the operations of random group programs, and records them in a history for checker.ts.
+ */
 import type { Communicator, FlockstepError } from '../../../src/index.ts';
 import type { SeededRandom, TestCluster, TestMember } from '../../../src/testing/index.ts';
 import type { Failure, History, Incident, Moment, Operation, Tagged } from './history.ts';
@@ -63,12 +65,15 @@ export class Recorder {
     this.history.incidents.push({ ...this.now(), member, kind });
   }
 
-  /** Asks the events, because reading `member.members` would be a look of the program. */
+  /**
+   * Returns the membership from recorded events. Reading `member.members` would count as the
+   * program having seen it.
+   */
   membersOf({ id }: TestMember): readonly string[] {
     return this.history.views.findLast((view) => view.member === id)?.members ?? [];
   }
 
-  /** Reads the members on behalf of the program. */
+  /** Reads the membership on behalf of the program, and records the read. */
   look(member: TestMember): readonly string[] {
     return this.noteLook(member, member).members;
   }
@@ -81,7 +86,10 @@ export class Recorder {
     return this.history.looks.findLast((look) => look.member === id)?.members ?? [];
   }
 
-  /** Never rejects. `fields` gets the id with which the operation's values are tagged. */
+  /**
+   * Performs and records an operation. Never rejects. `fields` receives the ID with which to tag
+   * the operation's values.
+   */
   async perform<O extends Operation>(
     member: TestMember,
     limit: Limit | AbortSignal | null,

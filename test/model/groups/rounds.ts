@@ -1,4 +1,7 @@
-/** The collectives of one member's program, in the style of its scenario. */
+/**
+ * Runs one member's collectives in a random group test. The scenario's style (see scenario.ts)
+ * determines how failures are handled.
+ */
 import type { Recovery } from '../../../src/index.ts';
 import type { SeededRandom, TestMember } from '../../../src/testing/index.ts';
 import { KINDS, type Collective, type Recover, type Tagged } from './history.ts';
@@ -10,16 +13,19 @@ export interface ProgramContext {
   readonly recorder: Recorder;
   readonly random: SeededRandom;
   readonly member: TestMember;
-  /** The ranks as a failure or a recovery has last told them. */
+  /** The member IDs by rank, as last reported by a failure or a recovery. */
   ranks: readonly string[];
   /** True once the member has ended or has begun to leave. */
   isOver: boolean;
 }
 
-/** The round in which members that have recovered take the most advanced state. */
+/**
+ * The number of the extra round after a recovery, in which all members adopt the most advanced
+ * state.
+ */
 const CATCH_UP = -1;
 const RETRIES_MAX = 2;
-/** A new member ends if the others show it no round for this long. */
+/** A new member gives up if it finds no round to join within this time. */
 const NEWCOMER_WAIT_MS = 5_000;
 
 const begin = (member: TestMember, operation: Collective, options: object): Promise<unknown> => {
@@ -41,7 +47,7 @@ export class Rounds {
   private readonly context: ProgramContext;
   private readonly onArrival: (round: number) => void;
   private readonly tried = new Set<number>();
-  /** Null until the first collective. */
+  /** The members that the program expects. Null until the first collective. */
   private seen: readonly string[] | null = null;
   private round = 0;
 
@@ -75,13 +81,14 @@ export class Rounds {
     const rounds = scenario.rounds.slice(first, end < 0 ? undefined : end);
     for (const offset of rounds.keys()) this.onArrival(first + offset);
     const computeMs = this.tried.has(first) ? 0 : (rounds[0]?.computeMs ?? 0);
-    // A deadline strikes only if the others are late.
+    // Delay the other members, because a member's deadline expires only if they are late.
     const limit = rounds[0]?.trouble?.what;
     const isLate = typeof limit === 'object' && !this.isStruck(rounds[0]) && random.chance(0.7);
     await recorder.sleep(
       computeMs + (isLate ? 2 * limit.ms : 0) + (random.chance(0.3) ? drawMs(random, 300) : 0),
     );
-    // Otherwise the program goes by what it has read before it computed.
+    // Sometimes reread the membership. Otherwise, the program relies on what it read before
+    // computing.
     if (this.seen === null && random.fork('look').chance(0.4)) recorder.look(member);
     return Promise.all(rounds.map((round, offset) => this.runRound(round, first + offset)));
   }
@@ -149,7 +156,10 @@ export class Rounds {
     this.context.ranks = members;
   }
 
-  /** Catches up only if recover() says that the members' states differ. False if none has a state. */
+  /**
+   * Recovers, and catches up if recover() reports that the members' states differ. Returns false if
+   * no member has a state.
+   */
   private async recover(round: number | null): Promise<boolean> {
     const { recorder, member, random, scenario } = this.context;
     const mayGiveUp = scenario.rounds.some(({ trouble }) => trouble !== null);
@@ -179,13 +189,15 @@ export class Rounds {
   }
 
   /**
-   * Takes part in the collective that the others repeat, and goes on from there. A real newcomer would
-   * know it because all rounds are alike. This one reads it from the history.
+   * Joins the collective that the others are repeating, and continues from there. A real newcomer
+   * would know which collective to call, because all its rounds are alike. This test looks it up in
+   * the history.
    */
   private async fallIn(): Promise<boolean> {
     const { member, recorder, random } = this.context;
     for (;;) {
-      // Another member may not know yet that the rank of its root is gone.
+      // Skip a collective whose root rank no longer exists, which its caller may not have noticed
+      // yet.
       const open = await this.awaitOthers(
         ({ ended, root }) =>
           ended === undefined && (root ?? 0) < (this.seen ?? recorder.membersOf(member)).length,

@@ -1,4 +1,6 @@
-/** Runs a scenario in the simulation, and returns its history. */
+/**
+ * Runs a random group scenario (scenario.ts) in the simulation, and returns its recorded history.
+ */
 import type { ClusterEvent, MemberOptions } from '../../../src/index.ts';
 import {
   NO_FAULTS,
@@ -15,10 +17,13 @@ import { drawMs, TTL_MS, type Blow, type Scenario } from './scenario.ts';
 
 const PAYLOADS = 'shared/payloads';
 const MEMBERS_MAX = 5;
-/** What has not ended by then waits for ever. Runs take a tenth of it. */
+/** A run that exceeds this virtual time is considered stuck. Normal runs take a tenth as long. */
 const RUN_MS_MAX = 200_000;
 
-/** The proof fails closed on a mount whose drawn delays hide both a rewritten file and a new name. */
+/**
+ * Matches the error with which the proof correctly rejects a mount whose random delays hide both
+ * rewritten files and new names.
+ */
 const UNFIT_MOUNT = /no way of reading was current|data was not current under the reacquired lock/;
 
 const memberOptions = (recorder: Recorder, hasFileFaults: boolean): MemberOptions => {
@@ -54,7 +59,8 @@ class Run {
   async all(): Promise<void> {
     const { cluster, scenario, recorder, random } = this;
     const { size, style } = scenario;
-    // Members that may join do so one by one, even if they start together.
+    // In a group that allows joining, members join one at a time even if they start together, so
+    // wait for all of them.
     while (
       style !== 'wait' &&
       cluster.members.some((member) => recorder.membersOf(member).length < size)
@@ -136,7 +142,10 @@ class Run {
     member.pause(TTL_MS * (kind === 'stall' ? 0.3 * random.unit() : 0.9 + random.unit()));
   }
 
-  /** A slow server lets more time pass between root's answers. */
+  /**
+   * Waits until a member other than root has completed the round. Slows the server meanwhile, to
+   * spread out root's answers.
+   */
   private async awaitFirstAnswer(round: number): Promise<void> {
     const { faults } = this.cluster.world ?? {};
     const { latencyMs } = faults?.plan ?? NO_FAULTS;
@@ -154,7 +163,7 @@ class Run {
   private async join(): Promise<void> {
     if (this.living.length === 0 || this.living.length + this.starting >= MEMBERS_MAX) return;
     this.starting += 1;
-    // The simulation ends with its last member, even if another one is starting.
+    // The simulation ends when its last member exits, even if another one is starting.
     const member = await Promise.race([this.cluster.add(), allEnded(this.cluster)]);
     this.starting -= 1;
     if (member !== undefined) await this.program(member, true);
@@ -170,7 +179,8 @@ class Run {
       }
       const path = `${PAYLOADS}/${this.random.pick(names)}`;
       const bytes = Buffer.from(files.pristine(path) ?? []);
-      // A file of a whole round has the values as texts within JSON, or as base64.
+      // Find the affected operations. A file that holds a whole round stores its values as strings
+      // within JSON, or as base64.
       const text = bytes.toString('latin1');
       for (const [, op] of text.matchAll(/"op\\*":(\d+)/g))
         this.recorder.history.damaged.push(Number(op));
@@ -204,7 +214,7 @@ export const runScenario = async (scenario: Scenario): Promise<History> => {
     await Promise.race([
       new Run(scenario, cluster, recorder).all(),
       cluster.sleep(RUN_MS_MAX),
-      // Sleeps that are pending when the simulation ends with its last member never resolve.
+      // The simulation ends when its last member exits, and pending sleeps then never resolve.
       allEnded(cluster),
     ]);
     history.leftFiles.push(...(cluster.world?.files.pristineNames(PAYLOADS) ?? []));

@@ -1,52 +1,69 @@
-/** Draws the programs of a group, and what happens to it, from a seed. */
+/**
+ * Generates a random group test from a seed: the members' programs, and the faults and membership
+ * changes that they encounter.
+ */
 import { SeededRandom } from '../../../src/testing/index.ts';
 import { KINDS, type Kind } from './history.ts';
 
 export const TTL_MS = 2_000;
 
 /**
- * What a program does after a failed collective. `recover` calls recover(). `repeat` repeats it after
- * `view`, and otherwise ends. `wait` does so too, and first waits for members that start one by one.
- * `skip` goes on with the next collective, and `retry` tries it again whatever the reason.
+ * How a program handles a failed collective:
+ * - `recover` calls recover().
+ * - `repeat` repeats the collective after a `view` failure, and otherwise exits.
+ * - `wait` is like `repeat`, but first waits for all members, which start one by one.
+ * - `skip` continues with the next collective.
+ * - `retry` repeats the collective after any failure.
  */
 const STYLES = ['recover', 'recover', 'recover', 'repeat', 'wait', 'skip', 'retry'] as const;
 
-/** Three `medium` values together need a file, and a `large` one does by itself. */
+/**
+ * The kinds of value to send. One `large` value, or three `medium` ones together, must be sent as a
+ * file.
+ */
 const SHAPES = ['small', 'small', 'small', 'arrays', 'medium', 'large'] as const;
 export type Shape = (typeof SHAPES)[number];
 
-/** Ends an operation after `ms`. With 0, its signal has aborted before it begins. */
+/**
+ * Ends an operation after `ms`. With 0, the signal is already aborted when the operation starts.
+ */
 export interface Limit {
   readonly by: 'deadline' | 'signal';
   readonly ms: number;
 }
 
-/** Fractions, here and below, choose among the members that there are at the time. */
+/**
+ * One collective. Here and below, members are given as fractions from 0 to 1, which are scaled to
+ * the membership at the time of use.
+ */
 export interface Round {
   readonly kind: Kind;
   readonly root: number;
   readonly shape: Shape;
-  /** Whether it begins together with the round before it. */
+  /** Whether this round starts concurrently with the previous one. */
   readonly isConcurrent: boolean;
   readonly isUnfitForAll: boolean;
-  /** How long all members compute before it. */
+  /** How long all members compute before this round. */
   readonly computeMs: number;
   /** What goes wrong in one member's first attempt. */
   readonly trouble: { readonly member: number; readonly what: Trouble } | null;
 }
 
 /**
- * `last-moment` cancels the collective just after the last member has begun it, or in odd rounds as soon
- * as it has ended for one member.
+ * `last-moment` cancels the collective just after the last member has entered it or, in odd rounds,
+ * as soon as it has ended for one member.
  */
 type Trouble = Limit | 'last-moment' | 'unfit' | 'odd';
 
-/** A step of the messages and calls that a member makes beside its collectives. */
+/** A message or call that a member sends alongside its collectives. */
 export interface Errand {
   readonly type: 'send' | 'echo' | 'ticket';
   readonly afterMs: number;
   readonly peer: number;
-  /** `told-rank` is a rank as the program was last told, which may have shifted since. */
+  /**
+   * How the peer is addressed. `told-rank` uses the rank last reported to the program, which may be
+   * outdated.
+   */
   readonly by: 'id' | 'rank' | 'told-rank';
   readonly tag: number;
   readonly shape: Shape;
@@ -56,7 +73,7 @@ export interface Errand {
   readonly limit: Limit | null;
 }
 
-/** It strikes `afterMs` after the first member has arrived at its round. */
+/** A fault or membership change, which occurs `afterMs` after the first member reaches `round`. */
 export interface Blow {
   readonly kind:
     | 'kill'
@@ -69,7 +86,7 @@ export interface Blow {
     | 'remove';
   readonly round: number;
   readonly afterMs: number;
-  /** 0 is root. */
+  /** The affected member, as a fraction. 0 selects root. */
   readonly victim: number;
 }
 
@@ -84,7 +101,7 @@ export interface Scenario {
   readonly blows: readonly Blow[];
 }
 
-/** Spreads evenly over the orders of magnitude. */
+/** Returns a random duration with a log-uniform distribution. */
 export const drawMs = (random: SeededRandom, mostMs: number): number =>
   Math.floor((mostMs + 1) ** random.unit());
 
@@ -129,7 +146,7 @@ const drawBlows = (random: SeededRandom, roundCount: number): Blow[] => {
   const victim = random.chance(0.4) ? 0 : random.unit();
   const blow = { kind, round: random.below(roundCount), afterMs, victim };
   if (kind !== 'kill' || random.chance(0.7)) return [blow];
-  // The second death comes at once, or while the others are dropping the first.
+  // The second member dies almost immediately, or while the others are dropping the first.
   const gapMs = random.pick([0, TTL_MS]) + drawMs(random, 700);
   return [blow, { ...blow, afterMs: afterMs + gapMs, victim: random.pick([0, random.unit()]) }];
 };
@@ -146,7 +163,10 @@ export const drawErrand = (random: SeededRandom, mayGiveUp: boolean): Errand => 
   limit: mayGiveUp && random.chance(0.1) ? drawLimit(random) : null,
 });
 
-/** Rounds of different kinds cannot be paired, so a program that falls behind shows most in a loop. */
+/**
+ * Makes all rounds the same kind, as in a loop. This best exposes a member that falls behind,
+ * because collectives of different kinds can never be mistaken for each other.
+ */
 const asLoop = (random: SeededRandom, rounds: readonly Round[]): Round[] => {
   const loop = { kind: random.pick(KINDS), root: random.unit(), isUnfitForAll: false };
   return rounds.map((round) => {
@@ -174,10 +194,11 @@ export const drawScenario = (seed: number): Scenario => {
   const blows = Array.from({ length: random.pick([0, 1, 1, 2, 3]) }, () =>
     drawBlows(random, rounds.length),
   ).flat();
-  // The first collective has a rule of its own for those that have joined before it.
+  // Sometimes move the join to round 0, because a special rule covers members that join before the
+  // first collective.
   const join = blows.find(({ kind }) => kind === 'join');
   if (join !== undefined && random.fork('early').chance(0.4)) Object.assign(join, { round: 0 });
-  // With a long computation, the members change between two operations.
+  // A long computation makes the membership change fall between two operations.
   for (const { kind, round } of blows)
     if (random.chance(kind === 'join' ? 0.7 : 0.3))
       Object.assign(rounds[round] ?? {}, { computeMs: (kind === 'join' ? 0.7 : 1.4) * TTL_MS });

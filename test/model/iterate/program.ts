@@ -1,6 +1,7 @@
 /**
- * A computation in a simulated cluster, with the check of its history. Each attempt at a round adds a
- * mark of its own to the state, so a round that is lost or applied twice changes the list of marks.
+ * A test program for `iterate` in a simulated cluster, with a check of its history. Each attempt at
+ * a round appends a unique mark to the state, so a lost or duplicated round shows up in the list of
+ * marks.
  */
 import assert from 'node:assert/strict';
 import type { Cluster, IterateOptions } from '../../../src/group.ts';
@@ -19,13 +20,13 @@ export interface State {
 export type Outcome = { readonly last: State } | { readonly error: Error & { code?: string } };
 
 export interface Settings {
-  /** Above 16 KiB, each state is a file. */
+  /** The size of the state's padding. A state above 16 KiB is stored in a separate file. */
   readonly bytes?: number;
   readonly options?: Partial<IterateOptions<State>>;
 }
 
 export class Trial {
-  /** The marks of the state with which each step has begun. */
+  /** The marks in the state at the start of each step. */
   readonly begun: string[][] = [];
   readonly notices: string[] = [];
   /** Runs at the start of each step. */
@@ -54,7 +55,7 @@ export class Trial {
     const first = { marks: [], padding: new Uint8Array(this.#settings.bytes ?? 0) };
     const step = async (state: State, { rank, size }: { rank: number; size: number }) => {
       this.begun.push([...state.marks]);
-      // The state is changed in place, which a repeated round must not see.
+      // Mutate the state in place, to check that a repeated round does not see the change.
       state.marks.push(`${state.marks.length + 1}.${(this.#attempts += 1)}`);
       await this.onStep(member, state.marks.length, rank);
       const share = Array.from({ length: POINTS }, (_, at) => at).filter(
@@ -72,7 +73,7 @@ export class Trial {
       );
   }
 
-  /** Runs the program as a whole batch job would. */
+  /** Runs the program and then leaves the group, as a batch job would. */
   async runAndLeave(member: Cluster, options?: Partial<IterateOptions<State>>): Promise<Outcome> {
     const outcome = await this.run(member, options);
     await member.leave().catch(() => undefined);
@@ -83,7 +84,10 @@ export class Trial {
     return Promise.all(this.cluster.members.map((member) => this.run(member, options)));
   }
 
-  /** All have the same last state, and every state with which a step has begun has led to it. */
+  /**
+   * Asserts that all members have the same final state, and that every step started from an
+   * ancestor of that state.
+   */
   assertWhole(outcomes: readonly Outcome[], rounds = ROUNDS): void {
     const lasts = outcomes.map((each) =>
       'last' in each ? each.last.marks : assert.fail(each.error),

@@ -1,7 +1,7 @@
 /**
- * The requester's client and its sessions in the command model: EXCHANGE_ID and CREATE_SESSION with the
- * right number, the last one again, and a wrong one; the original result is what a repetition gives,
- * also over a crash at any point of the creation.
+ * Creates the client and its sessions for the random tests in slot-commands.test.ts. Sends
+ * EXCHANGE_ID, and CREATE_SESSION with the next, the previous or a wrong sequence number. A retry
+ * must return the original result, even after a crash at any point of the creation.
  */
 import assert from 'node:assert/strict';
 import {
@@ -39,13 +39,13 @@ export const callOf = (steps: Call['steps'], id: string, xid: number): Omit<Call
 };
 
 export class Openings {
-  /** Creations that were asked for a second time. */
+  /** The number of CREATE_SESSION requests that were retried. */
   repeated = 0;
-  /** Refusals that belong to no slot and are published; a restart withdraws them. */
+  /** The names of published refusals that belong to no slot. A restart withdraws them. */
   readonly stray = new Set<string>();
   readonly #world: ReplierWorld;
   readonly #onMade: (session: string, before: readonly number[]) => void;
-  /** Ids of clients and sessions that were ever given. */
+  /** Every client and session ID issued so far. */
   readonly #given = new Set<string>();
   #client = '';
   #creation = 0;
@@ -58,7 +58,7 @@ export class Openings {
   }
 
   #control(step: string, args: object): ReplierAnswer {
-    // The sender has taken its calls back, and the driver their refusals.
+    // Simulate the caller withdrawing its refused calls, and the callee then removing the refusals.
     for (const stray of this.stray) refusalWithdrawn(this.#world.state, REQUESTER, stray);
     this.stray.clear();
     const call = callOf([{ step, arguments: args }], 'a', ++this.#number);
@@ -134,12 +134,13 @@ export class Openings {
     assert.equal(this.#world.state.table.sessionsMade, made);
   }
 
-  /** The commit of a creation is durable, whatever happens to its reply. */
+  /** Records a CREATE_SESSION once its commit is durable, whether or not its reply is delivered. */
   #created(args: object, body: string, answer: ReplierAnswer, before: readonly number[]): void {
     this.#creation = (this.#creation + 1) >>> 0;
     this.#lastCreation = { args, body };
     const result = answer.reply.body?.results[0]?.result as { session?: string } | null;
-    // Every session of the client is at work: nothing was made, and this is kept as the result.
+    // If all the client's sessions are busy, no session is created, and that failure is cached as
+    // the result.
     if (result?.session === undefined) return;
     const { session } = result;
     assert.ok(!this.#given.has(session), 'an id is given once');

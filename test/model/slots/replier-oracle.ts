@@ -1,6 +1,8 @@
 /**
- * What must become of a request, written a second time from the rules alone: numbers as big integers,
- * one object per slot, no code shared with the product. Limits that were announced are taken as given.
+ * The oracle for slot-commands.test.ts, which predicts how the callee must handle each request. It
+ * is written from the protocol rules and shares no code with the implementation, using bigints for
+ * sequence numbers and one object per slot. It does not check the slot limits that the callee
+ * announces.
  */
 import { EFFECTS, type ProcedureName } from './replier-rules.ts';
 
@@ -35,7 +37,9 @@ export interface OracleSlot {
   sequence: bigint;
   digest: string;
   outcome: Outcome;
-  /** Numbers that are committed, their marked effects not yet applied. */
+  /**
+   * The sequence numbers of committed requests whose `marked` effects have not been applied yet.
+   */
   readonly applying: Set<number>;
   running: { readonly request: OracleRequest; isIntentDurable: boolean } | null;
 }
@@ -48,7 +52,9 @@ interface OracleSession {
 const MODULUS = 1n << 32n;
 const refused = (status: string): Expectation => ({ kind: 'refused', status });
 
-/** What execution without a crash comes to: steps that take effect, and whether the reply is kept. */
+/**
+ * Predicts an execution without a crash: which steps take effect, and whether the reply is cached.
+ */
 export const executionOf = (
   procedures: readonly ProcedureName[],
   cacheThis: boolean,
@@ -58,11 +64,11 @@ export const executionOf = (
   let big = 0;
   for (const [index, name] of procedures.entries()) {
     const effect = EFFECTS[name];
-    // What takes time may not follow a step that is decided with the commit.
+    // A `journal` step is decided at commit time, so no asynchronous step may follow it.
     if (isDeciding && effect !== 'journal') break;
     isDeciding ||= effect === 'journal';
     if (name === 'refuse') break;
-    // The second one does not fit; the first one neither if it has to be kept.
+    // Only one `big` result fits in a reply, and none fits if the reply must be cached.
     if (name === 'big' && (cacheThis || ++big > 1)) break;
     if (name === 'count' || name === 'mark' || name === 'act') effective.push(index);
   }
@@ -129,7 +135,7 @@ export class Oracle {
     return slot.outcome === 'retired' ? refused('SEQ_MISORDERED') : { kind: 'replay' };
   }
 
-  /** Its commit is durable. */
+  /** Records that the request's commit is durable. */
   settle(request: OracleRequest, announced: Announced): void {
     const session = this.sessions.get(request.session);
     if (session === undefined) return;
@@ -147,7 +153,10 @@ export class Oracle {
       if (other.outcome === 'kept' || other.outcome === 'not-kept') other.outcome = 'retired';
   }
 
-  /** What was under way is undone, or in doubt if it may have left a trace outside. */
+  /**
+   * Models a crash. Running requests are rolled back, or marked as in doubt if they may have had an
+   * external effect.
+   */
   crash(): void {
     for (const session of this.sessions.values()) {
       for (const slot of session.slots) {

@@ -1,7 +1,7 @@
 /**
- * Procedures of each class of effect for the command model, and the rules of the replier that runs
- * them. Every effect is counted under the mark of its request, so that the places where effects live
- * are themselves the log of what was executed.
+ * Test procedures of each effect class for slot-commands.test.ts, and the configuration of the
+ * callee that runs them. Every effect is counted under its mark (the unique ID of a call's step),
+ * so the stored effects also serve as a log of executions.
  */
 import type { ProcedureOutcome } from '../../../src/coordinator/rpc/rules/procedure.ts';
 import type {
@@ -18,13 +18,16 @@ export const EFFECTS: Readonly<Record<ProcedureName, ProcedureShape['effect']>> 
   mark: 'marked',
   act: 'outside',
   read: 'none',
-  /** Says no: kept like any other outcome. */
+  /** Always fails. The failure is cached like any other outcome. */
   refuse: 'journal',
-  /** A result that is larger than what a slot keeps. */
+  /** Returns a result that is too large to cache. */
   big: 'none',
 };
 
-/** Reply bodies above this are not kept; `big` is above it and below the bound of replies. */
+/**
+ * The session's limits. The result of `big` is larger than `cachedReplyBytes`, but smaller than
+ * `replyBytes`.
+ */
 export const LIMITS = {
   slots: 3,
   operations: 4,
@@ -43,7 +46,7 @@ export const shapeOf = (name: string): ProcedureShape | null =>
     ? { effect: EFFECTS[name as ProcedureName], checkArguments: () => '' }
     : null;
 
-/** State of class `journal`: how often each mark took effect. */
+/** The state of a `journal` procedure: how many times each mark took effect. */
 export type Counts = Readonly<Record<string, number>>;
 
 export const reduce = (_procedure: string, state: unknown, effect: unknown): Counts => {
@@ -52,11 +55,11 @@ export const reduce = (_procedure: string, state: unknown, effect: unknown): Cou
   return { ...counts, [mark]: (counts[mark] ?? 0) + 1 };
 };
 
-/** What a step answers; its effect is the driver's. */
+/** Returns a step's outcome. The caller of this function applies the effect. */
 export const outcomeOf = (step: StepToRun, seen: number): ProcedureOutcome => {
   if (step.procedure === 'refuse') return { ok: false, text: `no, after ${seen}` };
   if (step.procedure === 'big') return { ok: true, result: { text: 'b'.repeat(BIG_BYTES) } };
-  // A second execution would see another world and answer otherwise.
+  // Include `seen`, so that a second execution would return a different result.
   return { ok: true, result: { seen } };
 };
 

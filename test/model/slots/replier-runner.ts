@@ -1,6 +1,7 @@
 /**
- * Runs random commands against the pure replier and its journal, beside the oracle. After each one the
- * invariants are checked from where the effects live.
+ * Runs the random actions of slot-commands.test.ts against both the callee's pure logic, with its
+ * journal, and the oracle (replier-oracle.ts). After each action, it checks the invariants against
+ * the stored effects.
  */
 import assert from 'node:assert/strict';
 import { bodyText, mailNameText, sealCall } from '../../../src/coordinator/rpc/rules/envelope.ts';
@@ -27,7 +28,7 @@ export interface SendAction {
   readonly kind: 'send';
   readonly slot: number;
   readonly relation: Relation;
-  /** The work that the slot has seen last, if it has seen any. */
+  /** If true, resends the steps of the slot's previous call, if there was one. */
   readonly repeats: boolean;
   readonly procedures: readonly ProcedureName[];
   readonly cacheThis: boolean;
@@ -75,7 +76,7 @@ const UNKNOWN_SESSION = 'f'.repeat(32);
 export class Runner {
   readonly world: ReplierWorld;
   readonly oracle: Oracle;
-  /** What was reached, so that a run that reaches nothing is noticed. */
+  /** Counts the cases reached, so that the test can detect gaps in its coverage. */
   readonly seen = new Map<string, number>();
   readonly #openings: Openings;
   #held: Held[] = [];
@@ -84,7 +85,10 @@ export class Runner {
   #number = 0;
   readonly #last = new Map<string, LastCall>();
   readonly #bodies = new Map<string, string>();
-  /** By mark: how often it must be there. Absent: not at all. */
+  /**
+   * How many times each effect must have happened, by mark (the unique ID of a call's step).
+   * Unlisted effects must not happen.
+   */
   readonly #expected = new Map<string, number | 'doubt'>();
   readonly #marks = new Set<string>();
   #sequences = new Map<string, number>();
@@ -141,7 +145,8 @@ export class Runner {
         world.commit(expire(world.state, world.nowMs).changes, 'commit');
         return this.#forgetEnded();
       case 'compact':
-        // A snapshot is taken of what is durable: nothing is under way.
+        // A snapshot must contain only durable state, so compact only when no request is in
+        // progress.
         return this.#held.length === 0 ? world.compact() : undefined;
     }
   }
@@ -251,7 +256,7 @@ export class Runner {
       const { answer } = admission;
       assert.equal(answer.reply.xid, xid, 'the reply names its call');
       assert.equal(answer.reply.workDigest, request.workDigest);
-      // What only an executed request may be hit by.
+      // Discard the planned faults, which apply only to requests that execute.
       world.faults = [];
       if (answer.as === 'reply') assert.equal(expected.kind, 'replay');
       else {
@@ -273,7 +278,10 @@ export class Runner {
     this.#drive(held, action.pauses);
   }
 
-  /** Its refusal has a name that belongs to a slot, and replaces the one before. */
+  /**
+   * Whether the request addresses an existing slot. If so, its refusal replaces that slot's
+   * previous one.
+   */
   #isOfSlot({ session, slot }: OracleRequest): boolean {
     return slot < (this.world.state.table.sessions.get(session)?.slots.length ?? 0);
   }
@@ -282,7 +290,7 @@ export class Runner {
     return JSON.stringify(this.world.state.table.sessions.get(session)?.slots[slot] ?? null);
   }
 
-  /** Goes on with a request until it has paused so often, or is done. */
+  /** Continues a request until it has paused `pauses` times or has finished. */
   #drive(held: Held, pauses: number): void {
     for (let left = pauses; ; left--) {
       const announced = this.#announced(held.request.session);
@@ -379,7 +387,7 @@ export class Runner {
     }
   }
 
-  /** The product's record and the oracle's slot say the same. */
+  /** Asserts that the real slot record matches the oracle's slot. */
   #compare(session: string, index: number): void {
     const record = this.world.state.table.sessions.get(session)?.slots[index];
     const slot = this.oracle.sessions.get(session)?.slots[index];

@@ -1,7 +1,10 @@
 /**
- * The pure replier with a journal of lines in memory and a fault plan: it crashes before, in the middle
- * of, or after a durable act that has a name, and comes back through the journal's own recovery.
- * Requests may pause between their steps, so that others are judged meanwhile.
+ * Drives the pure logic of the replier (the callee of remote calls) with an in-memory journal, for
+ * slot-commands.test.ts. Planned faults crash it before, during or after a named durable operation,
+ * and it restarts through the real journal recovery. Requests can pause between steps, so that
+ * others are evaluated in the meantime.
+ *
+ * Effects are counted by mark, the unique ID of a call's step.
  */
 import assert from 'node:assert/strict';
 import { admit } from '../../../src/coordinator/rpc/rules/replier/admission.ts';
@@ -45,10 +48,10 @@ export interface Fault {
   readonly moment: Moment;
 }
 
-/** The process died. */
+/** Thrown to simulate the death of the process. */
 export class Crash extends Error {}
 
-/** A mistake of the driver or the journal, which the model must find. */
+/** A deliberate bug in this driver or its journal, which the test must detect. */
 export type Sabotage =
   | 'none'
   | 'publishes before the commit'
@@ -66,12 +69,12 @@ export class ReplierWorld {
   life = 1;
   lines: string[] = [];
   isCut = false;
-  /** What folding every durable commit gives. */
+  /** The table that results from applying all durable commits. */
   durable: CallTable = emptyTable(1);
-  /** Effects beside their marks, and effects outside, by mark. */
+  /** The counts of `marked` effects and, in `acts`, of `outside` effects, by mark. */
   readonly marked = new Map<string, number>();
   readonly acts = new Map<string, number>();
-  /** Faults to come, the next one first. */
+  /** The faults still to be injected, in order. */
   faults: Fault[] = [];
   crashes = 0;
   readonly reached = new Set<string>();
@@ -146,7 +149,7 @@ export class ReplierWorld {
     return admit(this.state, { from: REQUESTER, name, mail }, this.nowMs);
   }
 
-  /** Takes an admitted request to its end; pauses where the rules of the driver let it wait. */
+  /** Runs an admitted request to completion, yielding wherever the real replier may wait. */
   *execute(admission: Extract<AdmissionDecision, { kind: 'execute' }>): Work {
     const { state } = this;
     const { run, intent } = admission;
@@ -198,7 +201,7 @@ export class ReplierWorld {
     this.#at('publish', 'after');
   }
 
-  /** Begins lives until one of them serves. */
+  /** Restarts the replier repeatedly, until recovery completes without a crash. */
   restart(): void {
     for (;;)
       try {
@@ -226,7 +229,7 @@ export class ReplierWorld {
     for (const mark of [...state.table.pending.keys()]) this.#apply(mark, 'redo', 'redone');
   }
 
-  /** How often the effect with this mark is there, wherever it lives. */
+  /** Returns how many times the effect with this mark has happened, whatever its class. */
   executions(mark: string): number {
     return (
       (this.marked.get(mark) ?? 0) +
@@ -235,7 +238,7 @@ export class ReplierWorld {
     );
   }
 
-  /** The same, of what a crash would leave now. */
+  /** Like `executions`, but counts only the effects that would survive a crash now. */
   durableExecutions(mark: string): number {
     return (
       (this.marked.get(mark) ?? 0) +

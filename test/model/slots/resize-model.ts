@@ -1,7 +1,10 @@
 /**
- * Two slots of one session whose number is lowered and raised again: no crash, one request file that
- * comes back. A request is judged, executed and answered in one move; what is searched is the order in
- * which notices, acknowledgements and retries meet. The verdict is the product's own.
+ * A model for slot-search.test.ts: a session with two slots, whose slot limit is lowered and raised
+ * again. There are no crashes, but one request file may reappear.
+ *
+ * The replier (callee) evaluates, executes and answers a request in a single move, using the real
+ * slot logic. The search explores the orderings of retries, notices (replies that announce a new
+ * target limit) and the requester's acknowledgements of them.
  */
 import {
   FREE_SLOT,
@@ -13,16 +16,16 @@ import type { Model, Move } from './search.ts';
 import { LIMITS } from './restart-world.ts';
 
 export interface ResizeVariant {
-  /** When the records above the target are given up. */
+  /** When the replier discards the records of slots above the target. */
   readonly frees: 'at-once' | 'low-highest' | 'same-slot' | 'acknowledged';
-  /** The requester takes no notice of an older generation. */
+  /** Whether the requester ignores notices older than the newest that it has seen. */
   readonly isMonotone: boolean;
-  /** A reply that is published again counts as a notice, too. */
+  /** Whether a replayed reply also counts as a notice. */
   readonly replaysTell: boolean;
-  /** Number of a slot after it was given up: kept, or begun again. */
+  /** Whether this side restarts a discarded slot's sequence numbers, instead of continuing them. */
   readonly replierRestarts: boolean;
   readonly requesterRestarts: boolean;
-  /** Highest ordinal of slot 0 and slot 1. */
+  /** The maximum number of operations on slot 0 and on slot 1. */
   readonly ordinals: readonly [number, number];
   readonly returns: number;
   readonly raises: number;
@@ -31,7 +34,7 @@ export interface ResizeVariant {
 interface Call {
   readonly slot: number;
   readonly sequence: number;
-  /** Tells operations of one slot and number apart. */
+  /** Distinguishes operations that have the same slot and sequence number. */
   readonly issue: number;
   readonly highest: number;
   readonly acknowledged: number;
@@ -44,7 +47,7 @@ interface Notice {
 }
 
 interface RequesterSlot {
-  /** Number of the next request, or of the one that is out. */
+  /** The sequence number of the outstanding request or, if there is none, of the next one. */
   readonly sequence: number;
   readonly out: Call | null;
   readonly issues: number;
@@ -52,21 +55,21 @@ interface RequesterSlot {
 
 export interface ResizeWorld {
   readonly slots: readonly RequesterSlot[];
-  /** Newest generation and target that the requester obeys. */
+  /** The generation and target of the notice that the requester currently follows. */
   readonly generationSeen: number;
   readonly targetSeen: number;
   readonly calls: readonly Call[];
   readonly sent: readonly Call[];
-  /** One for each slot. */
+  /** The published reply of each slot, if any. */
   readonly replies: readonly (Notice | null)[];
   readonly refusals: readonly (Notice | null)[];
   readonly records: readonly SlotRecord[];
   readonly generation: number;
   readonly target: number;
   readonly enforced: number;
-  /** Per slot: generation that its last reply carried. */
+  /** For each slot, the generation of the notice in its last reply. */
   readonly seen: readonly number[];
-  /** `slot.issue` of everything that took effect. */
+  /** The operations that have taken effect, each as `slot.issue`. */
   readonly effects: readonly string[];
   readonly lowers: number;
   readonly raises: number;
@@ -186,7 +189,9 @@ const receiveRefusal = (world: ResizeWorld, slot: number, add: Add): void => {
 
 // --- replier ------------------------------------------------------------------------------------
 
-/** What giving up the slot above the target does, and what it violates. */
+/**
+ * Discards the slot above the target. Returns the state change and any violations that it causes.
+ */
 const giveUp = (
   variant: ResizeVariant,
   world: ResizeWorld,
@@ -310,7 +315,10 @@ const resize = (variant: ResizeVariant, world: ResizeWorld, add: Add): void => {
     });
 };
 
-/** A reply or refusal that nobody waits for is never looked at again: one state instead of many. */
+/**
+ * Drops replies and refusals that no call is waiting for. They are never read again, so this merges
+ * equivalent states.
+ */
 const withoutStale = (world: ResizeWorld): ResizeWorld => {
   const waitedFor = (notice: Notice | null, slot: number): Notice | null =>
     notice !== null && notice.issue === world.slots[slot]?.out?.issue ? notice : null;

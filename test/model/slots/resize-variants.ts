@@ -1,4 +1,7 @@
-/** The variants of the model of two slots whose number changes. */
+/**
+ * The correct and deliberately broken variants of the slot table resizing model in resize-model.ts,
+ * each with the violations that the search must find.
+ */
 import type { ResizeVariant } from './resize-model.ts';
 
 export interface ResizeRow {

@@ -1,7 +1,8 @@
 /**
- * One slot, two sessions, two requests in each: a requester and a replier that share a folder, with
- * crashes between any two durable acts, lost files, and files that come back. Written from the rules
- * alone; the verdict on each request is the product's own.
+ * A model for slot-search.test.ts: a requester (caller) and a replier (callee) share a directory,
+ * and use two single-slot sessions with two requests each. Crashes can occur between any two
+ * durable operations, and files can be lost or reappear. The model is written from the protocol
+ * rules, but uses the real slot logic to evaluate each request.
  */
 import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import { successor } from '../../../src/coordinator/rpc/rules/sequence.ts';
@@ -73,7 +74,7 @@ const refuse = (world: World, message: Message, status: string): Partial<World> 
   ].sort((a, b) => a.message - b.message),
 });
 
-/** The reply becomes visible; the call and the reply of the request before it go. */
+/** Publishes a reply, and removes its call and the previous request's reply. */
 const publish = (
   variant: Variant,
   world: World,
@@ -81,7 +82,7 @@ const publish = (
   body: string,
 ): { readonly change: Partial<World>; readonly kinds: readonly string[] } => {
   const isThere = world.replies.some((file) => nameOf(file.message) === nameOf(message));
-  // Under a name that exists nothing is overwritten.
+  // An existing reply file is not overwritten.
   const isKept = isThere && body === NOT_KEPT;
   const first = world.published.find((file) => nameOf(file.message) === nameOf(message));
   const isResult = body !== NOT_KEPT;
@@ -144,7 +145,7 @@ const pick = (variant: Variant, world: World, message: Message, moves: Moves): v
     moves.add(action, { ...refuse(world, message, status), ...spoiled }, kinds);
   switch (verdict.kind) {
     case 'new':
-      // One that is executed and one that is still being published.
+      // At most two tasks run at once: one executing a request, and one still publishing its reply.
       if (world.tasks.length >= TASKS_MAX) return;
       if (session.state === 'dead') return answer('DEADSESSION');
       return moves.add(
@@ -174,11 +175,14 @@ const pick = (variant: Variant, world: World, message: Message, moves: Moves): v
   }
 };
 
-/** Counted up to two: more would tell no more, and a broken variant would have no end. */
+/**
+ * Increments an operation's effect count, up to two. Higher counts add no information, and would
+ * give a broken variant infinitely many states.
+ */
 const raised = (effects: readonly number[], message: Message): readonly number[] =>
   effects.with(operationOf(message), Math.min(2, (effects[operationOf(message)] ?? 0) + 1));
 
-/** Slot record of a request that was executed. */
+/** Builds the slot record of an executed request. */
 const doneRecord = (variant: Variant, before: SlotRecord, message: Message, body: string) => {
   const { sequence, workDigest } = requestOf(variant, message);
   const isKept = operationOf(message) !== variant.uncached;
@@ -194,13 +198,13 @@ const commit = (variant: Variant, world: World, task: Task, step: string) => {
   const index = sessionOf(task.message);
   const session = world.sessions[index];
   const operation = operationOf(task.message);
-  // A second execution gives another result.
+  // Include the execution count, so that a second execution gives a different result.
   const execution = (world.effects[operation] ?? 0) + (step.startsWith('commit') ? 1 : 0);
   const body = `${operation}.${execution}`;
   const record = doneRecord(variant, session!.disk, task.message, body);
   const isHidden = step === 'commit-marked' && !variant.isIdleBeforeApply;
   const isLost = variant.table === 'cached-only' && record.state === 'uncached';
-  // A session that ended meanwhile takes no record any more.
+  // If the session has ended in the meantime, its slot is not updated.
   const isGone = session!.state === 'gone';
   const change: Partial<World> = {
     sessions: isGone
@@ -218,7 +222,7 @@ const commit = (variant: Variant, world: World, task: Task, step: string) => {
 
 const applied = (world: World, message: Message): Partial<World> => ({
   journal: without(world.journal, message),
-  // The mark beside the effect tells that it is there already.
+  // A marked effect is stored with its request's ID, so it is never applied twice.
   effects:
     (world.effects[operationOf(message)] ?? 0) > 0 ? world.effects : raised(world.effects, message),
 });
@@ -333,7 +337,7 @@ const folderFaults = (world: World, moves: Moves): void => {
     moves.fault('lose refusal', 'losses', {
       refusals: world.refusals.filter((other) => other !== refusal),
     });
-  // Also what a stale listing does: a name that was removed is seen again.
+  // Let a removed call reappear, which also models a stale directory listing.
   for (const message of world.sent)
     if (!world.calls.includes(message))
       moves.fault(`return ${sessionOf(message)}.${ordinalOf(message)}`, 'returns', {

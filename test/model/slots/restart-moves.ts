@@ -1,4 +1,7 @@
-/** What the requester's and the replier's moves of the model of one slot share. */
+/**
+ * Helpers shared by the caller's and the callee's moves (state transitions) in the single-slot
+ * model of restart-model.ts.
+ */
 import type { SlotRecord } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import type { Move } from './search.ts';
 import {
@@ -18,7 +21,7 @@ export const sorted = (messages: readonly Message[], message: Message): readonly
   messages.includes(message) ? messages : [...messages, message].sort((a, b) => a - b);
 export const without = (messages: readonly Message[], message: Message): readonly Message[] =>
   messages.filter((other) => other !== message);
-/** Name of a file: session and number. */
+/** Returns the part of a message that names its file: the session and the request's number. */
 export const nameOf = (message: Message): number => message >> 4;
 
 export const freshSlot = (variant: Variant): SlotRecord => ({
@@ -35,7 +38,7 @@ export const withSession = (
 ): readonly ModelSession[] =>
   world.sessions.map((entry, index) => (index === session ? { ...entry, ...change } : entry));
 
-/** Collects the moves of one state. */
+/** Collects the moves that are possible from one state. */
 export class Moves {
   readonly list: Move<World>[] = [];
   readonly #world: World;
@@ -48,7 +51,7 @@ export class Moves {
     this.#push(action, false, change, kinds);
   }
 
-  /** A move of the adversary, if it has one of this sort left. */
+  /** Adds a fault, unless the budget for this sort of fault is used up. */
   fault(action: string, sort: keyof Budget, change: Partial<World>): void {
     const { left } = this.#world;
     if (left[sort] === 0) return;
@@ -61,7 +64,7 @@ export class Moves {
   }
 }
 
-/** Kinds that can be read off a state. */
+/** Returns the violations that can be detected from a state alone. */
 const classesOf = (world: World): string[] => {
   const kinds: string[] = [];
   for (let operation = 1; operation < world.effects.length; operation++) {

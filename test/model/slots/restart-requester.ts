@@ -1,4 +1,7 @@
-/** The requester's side of the model of one slot. */
+/**
+ * The moves (state transitions) of the requester, or caller, in the single-slot model of
+ * restart-model.ts.
+ */
 import {
   DELAY,
   Moves,
@@ -22,7 +25,8 @@ const begin = (variant: Variant, world: World, moves: Moves): void => {
   if (world.out !== 0 || world.needsSession) return;
   if (world.next > variant.operations || world.ordinal > ORDINALS) return;
   const message = messageOf(world.session, world.ordinal, world.next);
-  // A slot that is used again on a guess overwrites the file of its first call.
+  // If the requester reuses a slot's sequence number, the new call overwrites the earlier call's
+  // file.
   const others = world.calls.filter((other) => nameOf(other) !== nameOf(message));
   const isStored = variant.afterRequesterCrash === 'outbox';
   moves.add('new', {
@@ -83,7 +87,7 @@ const receiveRefusal = (variant: Variant, world: World, moves: Moves): void => {
     case DELAY:
       return moves.add('receive', { refusals });
     default:
-      // It goes on asking: whether that can ever help is a question for the search.
+      // The requester keeps retrying. The search determines whether that can ever succeed.
       return moves.add(
         'receive',
         { refusals },
@@ -99,7 +103,7 @@ const newSession = (variant: Variant, world: World, moves: Moves): void => {
   const slot = freshSlot(variant);
   const isOf = (session: number) => (file: { readonly message: Message }) =>
     sessionOf(file.message) !== session;
-  // One commit: the old session of this requester ends, the new one begins.
+  // A single commit ends the requester's old session and starts the new one.
   const ended = withSession(world, world.session, { state: 'gone' });
   const sessions = [...ended];
   sessions[made] = { state: 'live', slot, disk: slot };
@@ -136,7 +140,7 @@ const requesterFaults = (variant: Variant, world: World, moves: Moves): void => 
     case 'resume':
       return moves.fault('requester-crash', 'requesterCrashes', { outcomes, out: 0, ordinal: 1 });
     case 'outbox':
-      // What is out is in the outbox, and is put again with the same bytes.
+      // Nothing changes: the outstanding call is saved in the outbox, and is resent unchanged.
       return moves.fault('requester-crash', 'requesterCrashes', {});
   }
 };

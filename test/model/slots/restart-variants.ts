@@ -1,4 +1,7 @@
-/** The variants of the model of one slot: ours and other sound ones, and one for each known mistake. */
+/**
+ * The variants of the single-slot model in restart-model.ts: flockstep's design, other correct
+ * designs, and one variant for each known mistake.
+ */
 import { evaluateSlotRequest } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 import { successor } from '../../../src/coordinator/rpc/rules/sequence.ts';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';
@@ -43,7 +46,7 @@ const ours: Variant = {
   budget,
 };
 
-// --- broken verdicts: the product's, wrapped ----------------------------------------------------
+// --- deliberately broken wrappers of the real slot logic ---
 
 const movesBeforeSizeCheck = (situation: Situation): Judged => {
   const { record, limits, request } = situation;
@@ -97,9 +100,12 @@ const takesAnyOtherNumber = (situation: Situation): Judged => {
 export interface Row {
   readonly name: string;
   readonly variant: Variant;
-  /** States and length of the shortest trace as published for a model like it; null: a row of ours. */
+  /**
+   * The state count and shortest trace length published for a similar model, shown for comparison.
+   * Null if the variant has no published counterpart.
+   */
   readonly published: { readonly states: number; readonly trace?: number } | null;
-  /** Kinds that must be found; none for a sound one. */
+  /** The violations that the search must find. Empty for a correct variant. */
   readonly expected: readonly string[];
 }
 

@@ -1,6 +1,7 @@
 /**
- * State of the model of one slot under crashes, lost files and files that come back; and how the
- * variants of it are described. The moves are in restart-model.ts.
+ * Types for the states and variants of the single-slot model, in which a requester (caller) and a
+ * replier (callee) face crashes, lost files and reappearing files. restart-model.ts defines the
+ * state transitions.
  */
 import type {
   SlotLimits,
@@ -9,28 +10,34 @@ import type {
   SlotDecision,
 } from '../../../src/coordinator/rpc/rules/replier/slot-decision.ts';
 
-/** One durable act of the replier for a request, or the end of its publishing. */
+/**
+ * One step of the replier's handling of a request: a durable operation, or the completion of
+ * publishing.
+ */
 export type PlanStep =
-  /** The running record becomes durable. */
+  /** Durably records that the request is running. */
   | 'intent'
-  /** Slot done and reply, with the effect in the same record. */
+  /** Stores the completed slot, the reply and the effect in one record. */
   | 'commit'
-  /** Slot done and reply, with the effect to be applied: it can carry the mark of its request. */
+  /**
+   * Stores the completed slot and the reply. The effect is applied later, marked with its request's
+   * ID.
+   */
   | 'commit-marked'
   | 'apply'
-  /** An effect that can neither be redone nor recognised. */
+  /** Performs an external effect, which can neither be safely repeated nor detected afterwards. */
   | 'act'
-  /** Slot done and reply, the effect is elsewhere. */
+  /** Stores the completed slot and the reply, without the effect. */
   | 'record'
-  /** Only the number of the slot: what a second critical section would fill in. */
+  /** Stores only the slot's sequence number, leaving the rest to a second critical section. */
   | 'move'
   | 'publish'
-  /** Publishing has returned (its folder is synchronized). */
+  /** The publish call returns, after syncing its directory. */
   | 'returned';
 
 export interface Judged {
   readonly verdict: SlotDecision;
-  /** What a broken replier writes although the verdict has no next record. */
+  /** A slot record that a broken replier stores even though the decision calls for no change. */
   readonly stored?: SlotRecord;
 }
 
@@ -38,33 +45,45 @@ export interface Situation {
   readonly record: SlotRecord;
   readonly limits: SlotLimits;
   readonly request: SlotRequest;
-  /** The reply of the slot is visible, but its publisher has not returned yet. */
+  /** True if the slot's reply is visible, but the call that publishes it has not yet returned. */
   readonly isPublishing: boolean;
 }
 
 export interface Variant {
   readonly judge: (situation: Situation) => Judged;
   readonly plan: readonly PlanStep[];
-  /** What a request that is being executed does to a duplicate of itself. */
+  /**
+   * How to handle a duplicate of a running request: leave its file in place (`lie`), remove it, or
+   * answer DELAY.
+   */
   readonly onRunning: 'lie' | 'drop' | 'delay';
-  /** In place of the running record after the commit of marked work, before it is applied. */
+  /**
+   * Whether the slot stops appearing as running once a marked effect is committed, before the
+   * effect is applied.
+   */
   readonly isIdleBeforeApply: boolean;
   readonly foundRunning: 'in-doubt' | 'roll-back' | 'leave';
   readonly afterRestart: 'live' | 'dead' | 'dead-forgotten';
   readonly table: 'durable' | 'volatile-accepted' | 'volatile-refused' | 'cached-only';
   readonly isLifeDurable: boolean;
   readonly areIdsDurable: boolean;
-  /** Of a committed record: the reply's text, or what takes its place. */
+  /**
+   * Returns the reply body to cache in a committed record. Broken variants return something other
+   * than `body`.
+   */
   readonly keptBody: (before: SlotRecord, body: string) => string;
   readonly removesOldReply: boolean;
-  /** What the requester compares before it takes a reply. */
+  /** What the requester compares before it accepts a reply. */
   readonly requesterChecks: 'name' | 'work';
   readonly afterTimeout: 'keep-slot' | 'reuse-slot';
   readonly afterRequesterCrash: 'new-session' | 'outbox' | 'resume';
-  /** Record of a fresh slot: its first request has the successor of this number. */
+  /** The sequence number of a fresh slot. Its first request uses the next number. */
   readonly before: number;
   readonly operations: number;
-  /** Operation whose envelope is too big, whose reply is not kept; 0 for none. */
+  /**
+   * `oversized` is the operation whose request is too large, and `uncached` the one whose reply is
+   * not cached. 0 means none.
+   */
   readonly oversized: number;
   readonly uncached: number;
   readonly budget: Budget;
@@ -79,7 +98,10 @@ export interface Budget {
   readonly expiries: number;
 }
 
-/** Session, ordinal of the request in it, and operation; unique as an xid is. */
+/**
+ * Packs a session, a request's ordinal within it, and an operation into one number. It is unique,
+ * like an RPC transaction ID.
+ */
 export type Message = number;
 export const messageOf = (session: number, ordinal: number, operation: number): Message =>
   (session << 8) | (ordinal << 4) | operation;
@@ -89,7 +111,10 @@ export const operationOf = (message: Message): number => message & 15;
 export const digestOf = (message: Message): string => `d${operationOf(message)}`;
 
 export interface ReplyFile {
-  /** The call it answers: its name has no operation, its text has. */
+  /**
+   * The call that this reply answers. The operation appears only in the file's contents, not in its
+   * name.
+   */
   readonly message: Message;
   readonly body: string;
 }
@@ -101,57 +126,60 @@ export interface RefusalFile {
 
 export interface Task {
   readonly message: Message;
-  /** Index in the plan. */
+  /** The index of the next step in the variant's `plan`. */
   readonly step: number;
   readonly body: string;
 }
 
 export interface ModelSession {
   readonly state: 'live' | 'dead' | 'gone';
-  /** As the replier judges by it. */
+  /** The in-memory record, against which the replier evaluates requests. */
   readonly slot: SlotRecord;
-  /** As a crash leaves it. */
+  /** The durable record, which survives a crash. */
   readonly disk: SlotRecord;
 }
 
 export interface World {
-  // requester
+  // The requester's state.
   readonly session: number;
   readonly ordinal: number;
-  /** Operation that is out, 0 for none. */
+  /** The outstanding operation, or 0 if there is none. */
   readonly out: number;
   readonly next: number;
   /** Per operation: `-` open, `o` replied, `e` executed but the reply is lost, `u` unknown, `n` not executed. */
   readonly outcomes: string;
   readonly needsSession: boolean;
-  // folder
+  // The shared directory.
   readonly calls: readonly Message[];
   readonly sent: readonly Message[];
   readonly replies: readonly ReplyFile[];
   readonly refusals: readonly RefusalFile[];
-  // replier
+  // The replier's state.
   readonly phase: 'serving' | 'down' | 'raised' | 'redoing';
   readonly life: number;
   readonly sessionsMade: number;
   readonly sessions: readonly ModelSession[];
   readonly tasks: readonly Task[];
-  /** Committed, not known to be applied. */
+  /** Requests whose effects are committed, but not yet known to be applied. */
   readonly journal: readonly Message[];
   /** Times each operation took effect. */
   readonly effects: readonly number[];
-  // ghosts, read by the invariants only
+  // Ghost variables, which only the invariant checks read.
   readonly highestGiven: number;
   readonly lastLife: number;
   /** First body that was published for each request. */
   readonly published: readonly ReplyFile[];
-  // what the adversary has left
+  // The remaining fault budget.
   readonly left: Budget;
 }
 
 const recordText = ({ sequence, state, workDigest, body }: SlotRecord): string =>
   `${sequence}${state}${workDigest}=${body}`;
 
-/** Most moves leave most parts as they are: the text of a part is made once. */
+/**
+ * Memoizes the serialization of each part of a state, because most transitions leave most parts
+ * unchanged.
+ */
 const remembered = <T extends object>(textOf: (part: T) => string): ((part: T) => string) => {
   const texts = new WeakMap<T, string>();
   return (part) => {

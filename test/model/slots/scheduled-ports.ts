@@ -1,6 +1,7 @@
 /**
- * Mail and journal whose every wait is one of a fast-check scheduler: what is posted is visible before
- * its poster is told, what is appended is durable before its writer is told.
+ * A message transport and a journal for slot-scheduler.test.ts, whose waits are all controlled by a
+ * fast-check scheduler. A message becomes visible before `post` resolves, and a line becomes
+ * durable before `append` resolves.
  */
 import type * as fc from 'fast-check';
 import { recover } from '../../../src/coordinator/rpc/rules/replier/recovery.ts';
@@ -54,7 +55,7 @@ export class ScheduledMail implements ReplierMail {
     (kind === 'reply' ? this.replies : this.refusals).delete(name);
   }
 
-  /** A listing that shows everything twice. */
+  /** Lists every call twice. */
   announced(): readonly Announcement[] {
     const calls = [...this.calls.keys()].map((name): Announcement => ({
       from: REQUESTER,
@@ -101,7 +102,7 @@ export class ScheduledJournal implements JournalPort {
     return { life: 1, contents: { lines: this.#durable, isCut: false } };
   }
 
-  /** Lines become durable in their order, as many at once as are there. */
+  /** Lines become durable in order. Each sync covers all the lines that are waiting. */
   append(lines: readonly string[]): Promise<void> {
     return new Promise((done) => {
       this.#waiting.push({ line: lines.join('\n'), done });
@@ -128,7 +129,7 @@ export class ScheduledJournal implements JournalPort {
     this.#isSyncing = false;
   }
 
-  /** What a crash would leave now. */
+  /** Returns the table that recovery would produce after a crash now. */
   tableOf(reduce: EffectReducer): CallTable {
     const recovery = recover({ lines: this.#durable, isCut: false }, { life: 9, reduce });
     if (recovery.kind !== 'recovered') throw new Error(recovery.reason);
@@ -140,6 +141,6 @@ export class ScheduledJournal implements JournalPort {
   }
 
   close(): void {
-    // Nothing is held.
+    // There are no resources to release.
   }
 }

@@ -1,26 +1,29 @@
 /**
  * Exhaustive breadth-first search over the states of a model.
  *
- * Guarantee: every state that is reachable within the model's budgets is visited once; of each kind of
- * violation the shortest trace is kept; a state from which no good state can be reached without a
- * further fault is reported as `stuck`. Only sought violations end the search early.
- * Not searched: fairness. `stuck` means that no way out exists, not that a way out may be missed.
+ * Every state that is reachable within the model's budgets is visited once, unless the search ends
+ * early because it has found all the sought violations. It retains the shortest trace for each kind
+ * of violation.
+ *
+ * A state is reported as `stuck` if no good state can be reached from it without another fault.
+ * Fairness is not checked, so a state is not stuck if a path to a good state exists but might never
+ * be taken.
  */
 export interface Move<S> {
   readonly action: string;
-  /** Of the adversary: a crash, a file lost or brought back, a caller that gives up. */
+  /** True for an injected fault: a crash, a lost or reappearing file, or a caller that gives up. */
   readonly isFault: boolean;
   readonly state: S;
-  /** What this move violates. */
+  /** The violations that this move causes. */
   readonly kinds: readonly string[];
 }
 
 export interface Model<S> {
   readonly initial: S;
-  /** Equal exactly for equal states. */
+  /** Returns a key that two states share if and only if they are equal. */
   keyOf(state: S): string;
   movesOf(state: S): readonly Move<S>[];
-  /** Every call has ended and its slot is usable, or its session was replaced. */
+  /** Whether every call has ended, and either its slot is usable or its session was replaced. */
   isGood(state: S): boolean;
 }
 
@@ -28,11 +31,11 @@ export interface Findings {
   readonly states: number;
   readonly moves: number;
   readonly actions: ReadonlySet<string>;
-  /** Kind of violation: shortest list of actions that leads to it. */
+  /** For each kind of violation, the shortest list of actions that leads to it. */
   readonly violations: ReadonlyMap<string, readonly string[]>;
 }
 
-/** A bound on forgetting a bound: no variant comes near it. */
+/** Guards against a model that is accidentally unbounded. No variant comes near this limit. */
 const STATES_MAX = 2_000_000;
 
 class Graph {
@@ -40,10 +43,10 @@ class Graph {
   readonly parents: number[] = [];
   readonly actions: string[] = [];
   readonly good: boolean[] = [];
-  /** Moves without a fault, as pairs from, to. */
+  /** The fault-free moves, as a flat list of (from, to) pairs. */
   readonly edges: number[] = [];
 
-  /** Number of the state, and whether it was new. */
+  /** Adds a state if it is new. Returns its ID, and whether it was added. */
   enter(key: string, parent: number, action: string): { id: number; isNew: boolean } {
     const known = this.#ids.get(key);
     if (known !== undefined) return { id: known, isNew: false };
@@ -61,7 +64,10 @@ class Graph {
     return trace.reverse();
   }
 
-  /** The first state, in order of distance, that no fault-free way leads from to a good one. */
+  /**
+   * Returns the state nearest to the initial one that has no fault-free path to a good state, or
+   * null.
+   */
   firstStuck(): number | null {
     const count = this.parents.length;
     const starts = new Int32Array(count + 1);

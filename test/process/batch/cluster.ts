@@ -1,22 +1,25 @@
-/** What the scenarios need from a cluster with a real batch system. */
+/** The interface through which the tests in scenarios.ts use a cluster with a real batch system. */
 import { spawn, type SpawnOptions } from 'node:child_process';
 import { capture, type Ended } from '../../support/processes.ts';
 import type { SystemName } from './native.ts';
 
-/** Its hosts are `login`, the controller `ctl`, and at least two nodes. */
+/** A cluster with a `login` host, a controller named `ctl`, and at least two compute nodes. */
 export interface Cluster {
   readonly system: SystemName;
-  /** Each queue has all nodes. */
+  /** The names of two queues, each of which contains all nodes. */
   readonly queues: readonly [string, string];
   /** Runs bash as an ordinary user, in an empty directory that all nodes share, with `flockstep` in PATH. */
   on(host: string, lines: string): Promise<Ended>;
   kill(host: string): Promise<void>;
   start(host: string): Promise<void>;
-  /** Acts as the site, on a running batch job. */
+  /** Suspends or resumes a running batch job, as an administrator would. */
   control?(action: 'suspend' | 'resume', id: string): Promise<void>;
 }
 
-/** Generous, because it only matters when a test fails, and below the runner's limit for a file. */
+/**
+ * This timeout is generous, because it matters only when a test fails. It is below the test
+ * runner's limit for a file.
+ */
 export const TIMEOUT_MS = 240_000;
 
 export const execute = (

@@ -1,9 +1,9 @@
-/** Lets a test go on only when a master has acted on its signal. */
+/** Lets a test wait until a master has started to drain in response to a signal. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { waitUntil } from '../../support/wait.ts';
 
-/** Longer than the 10 s after which the commands of a cancelled Slurm job are ended. */
+/** Longer than the 10 s after which the commands of a cancelled Slurm job are terminated. */
 export const PAST_SECOND_REQUEST_MS = 11_500;
 
 export const untilDraining = (output: string): Promise<void> => {

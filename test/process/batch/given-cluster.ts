@@ -1,4 +1,7 @@
-/** A cluster that someone else has started. docs/internals/testing.md describes the variables. */
+/**
+ * Runs the batch scenarios on an existing cluster, configured through environment variables that
+ * docs/internals/testing.md describes.
+ */
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { execute, succeed, type Cluster } from './cluster.ts';
@@ -44,7 +47,7 @@ export const givenCluster = async (test: TestContext): Promise<Cluster> => {
       killed.delete(host);
     },
   };
-  // A scenario that has failed must leave the cluster fit for the next one.
+  // Clean up, so that even a failed scenario leaves the cluster usable for the next one.
   test.after(async () => {
     for (const host of killed) await cluster.start(host);
     const left = (await queued()).filter((id) => !foreign.includes(id));

@@ -1,6 +1,7 @@
 /**
- * A Grid Engine of the test's own, from Debian's packages: a cell in the test's directory, and its
- * daemons on hosts in namespaces. Each of the two nodes has one slot, which both queues share.
+ * Starts a private Grid Engine cluster from Debian's packages. Its cell is in the test's directory,
+ * and its daemons run on hosts simulated with namespaces. Each of the two nodes has one slot, which
+ * both queues share.
  */
 import { execFileSync } from 'node:child_process';
 import {
@@ -31,15 +32,19 @@ const DEFAULTS = '/usr/share/gridengine';
 const NODES = ['n1', 'n2'];
 const CLIENTS = [...NODES, 'login'];
 
-/** Grid Engine's files have a line for each setting: its name, blanks and its value. */
+/**
+ * Overrides settings in a Grid Engine configuration file, where each line has a name, white space
+ * and a value.
+ */
 const withSettings = (text: string, settings: Readonly<Record<string, string>>): string =>
   text.replaceAll(/^(\w+)[ \t].*$/gm, (line, name: string) =>
     settings[name] === undefined ? line : `${name} ${settings[name]}`,
   );
 
 /**
- * The controller checks a client's name against its address, and a connection to an address of the
- * loopback device comes from that address. So each client reaches the controller at an address of its own.
+ * Builds a host's /etc/hosts. The controller checks each client's name against its source address,
+ * which on the loopback device equals the destination address. Each client must therefore reach the
+ * controller at a different address.
  */
 const hostsFile = (host: string): string => {
   const lines =
@@ -56,7 +61,7 @@ const QUEUE = {
   hostlist: NODES.join(' '),
   load_thresholds: 'NONE',
   pe_list: 'smp',
-  // The time from a warning to KILL.
+  // The number of seconds between the warning signal and SIGKILL.
   notify: '20',
 };
 const SCHEDULER = {
@@ -86,7 +91,7 @@ export class GridEngineCluster implements Cluster {
   readonly #root = mkdtempSync(join(tmpdir(), 'flockstep-grid-engine-'));
   readonly #shared = join(this.#root, 'shared');
   readonly #environment = {
-    // Debian's wrapper in /usr/bin takes more processor time than the commands themselves.
+    // Bypass Debian's wrapper in /usr/bin, which uses more CPU time than the commands themselves.
     PATH: `${readableCopy()}/bin:${PROGRAMS}:${process.env['PATH'] ?? ''}`,
     SGE_ROOT: this.#root,
     SGE_CELL: 'default',

@@ -1,8 +1,9 @@
 /**
- * Hosts on this machine. Each has its own name, processes and files in /etc, and all share one
- * network namespace that has only a loopback device.
+ * Simulates several hosts on this machine with namespaces. Each has its own host name, processes
+ * and files in /etc. All share one network namespace, which has only a loopback device.
  *
- * Guarantee: a host's processes end with its first process, which ends at the latest with the test's.
+ * No process outlives the test: a host's processes die with its first process, which exits at the
+ * latest when the test process does.
  */
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -25,7 +26,10 @@ interface Host {
 export class Hosts {
   readonly #running = new Map<string, Host>();
 
-  /** `boot` is bash, and starts daemons in the background. The first host must stay until the end. */
+  /**
+   * Starts a host. `boot` is a bash script that starts its daemons in the background. The first
+   * host must keep running until the end, because later hosts join its network namespace.
+   */
   async start(name: string, boot: string, env: NodeJS.ProcessEnv): Promise<void> {
     const [first] = this.#running.values();
     const network = first ? ['nsenter', `--target=${first.firstPid}`, '--net'] : ['unshare', '-n'];
@@ -42,13 +46,13 @@ export class Hosts {
     this.#running.set(name, { unshare, firstPid });
   }
 
-  /** The words before a command that runs on a host, as root. */
+  /** Returns the command prefix that runs a program on the named host, as the root user. */
   enter(name: string): string[] {
     const { firstPid } = this.#host(name);
     return ['nsenter', `--target=${firstPid}`, '--net', '--uts', '--mount', '--pid'];
   }
 
-  /** As a power cut. */
+  /** Kills all of a host's processes at once, like a power cut. */
   async kill(name: string): Promise<void> {
     const { unshare, firstPid } = this.#host(name);
     this.#running.delete(name);

@@ -1,4 +1,7 @@
-/** How a user reads the queue and holds batch jobs, with each system's own commands and no code of the product. */
+/**
+ * Each batch system's own commands for listing, holding and cancelling batch jobs. Tests use them
+ * to inspect the queue independently of flockstep.
+ */
 
 export interface Queued {
   readonly id: string;
@@ -10,10 +13,10 @@ interface Native {
   /** Lists the user's batch jobs that have not ended. */
   readonly list: string;
   readonly parse: (listed: string) => Queued[];
-  /** The option that submits a batch job in a hold, and the command that releases it. */
+  /** The option that submits a batch job in the held state, and the command that releases it. */
   readonly hold: string;
   readonly release: string;
-  /** Cancels the batch jobs whose ids follow. */
+  /** The command that cancels batch jobs, given their IDs as arguments. */
   readonly cancel: string;
 }
 

@@ -1,4 +1,7 @@
-/** An ordinary user, and a copy of the build for that user, who may be unable to read the repository or Node. */
+/**
+ * Lets tests run flockstep as an unprivileged user. That user may be unable to read the repository
+ * or the Node binary, so this provides a world-readable copy of the build.
+ */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -36,5 +39,8 @@ const install = (): string => {
 
 let installed: string | undefined;
 
-/** A directory with `bin/flockstep` and `docs/examples`. The tests of one file share it. */
+/**
+ * Returns a directory that contains `bin/flockstep` and `docs/examples`. All tests in a file share
+ * it.
+ */
 export const readableCopy = (): string => (installed ??= install());

@@ -1,4 +1,4 @@
-/** The scenarios of a pipeline: three `submit` lines and one `wait`. */
+/** Batch system test scenarios for a pipeline of three `submit` commands and one `wait`. */
 import assert from 'node:assert/strict';
 import type { User } from './user.ts';
 import { isLong } from '../../support/long.ts';
@@ -22,7 +22,10 @@ const stepsOf = (user: User) => ({
   },
 });
 
-/** `lost` batch jobs stay in the queue. */
+/**
+ * Waits for the pipeline and checks its final result. `lost` is the number of batch jobs expected
+ * to remain in the queue.
+ */
 const assertMerged = async (user: User, lost = 0): Promise<void> => {
   await user.run('exec flockstep wait merged');
   await user.run(
@@ -32,8 +35,9 @@ const assertMerged = async (user: User, lost = 0): Promise<void> => {
 };
 
 /**
- * `loseNode` kills a node of the first step, and waits for its replacement. Grid Engine keeps the batch
- * job of a dead node, so there a node also stays down until the pipeline has ended.
+ * Runs the pipeline with a node failure. `loseNode` kills a node of the first step, and waits for
+ * its replacement. Grid Engine leaves a dead node's batch job in the queue, so on that system the
+ * test also keeps a node down until the pipeline has finished.
  */
 export const pipelineWithKilledNode = async (
   user: User,
@@ -62,7 +66,10 @@ export const pipelineWithKilledNode = async (
   await user.untilQueued(0);
 };
 
-/** The short form ends after the stop. */
+/**
+ * Stops, pauses and resubmits the pipeline's first step. Without FLOCKSTEP_TEST_LONG=1, only the
+ * stop is tested.
+ */
 export const steeredPipeline = async (user: User): Promise<void> => {
   const { first, later } = stepsOf(user);
   await first(user.inHold);
@@ -86,7 +93,7 @@ export const steeredPipeline = async (user: User): Promise<void> => {
   await user.run('rm hold');
   await assertMerged(user);
 
-  // The first step has nothing to run now.
+  // Remove an input and resubmit, so that the first step has nothing to run.
   await user.run('rm cases/1');
   await first();
   await later();

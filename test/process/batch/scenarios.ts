@@ -1,10 +1,11 @@
 /**
- * What a submission must survive on every batch system. Each scenario ends with every item done once
- * and an empty queue.
+ * Scenarios that `submit` must handle on every batch system. Each ends with every item done exactly
+ * once and an empty queue.
  *
- * Commands wait while the file `hold` exists, so no scenario depends on the machine's speed. The only
- * fixed times are the lengths of a pause and of the outages, which a slow machine only makes longer.
- * The long form has two nodes where one would do, the default timeouts, and a longer pause.
+ * Commands wait while the file `hold` exists, so no scenario depends on the machine's speed. The
+ * only fixed durations are those of a pause and the outages, which a slow machine can only
+ * lengthen. With FLOCKSTEP_TEST_LONG=1, the scenarios use two nodes instead of one, the default
+ * timeouts, and a longer pause.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -16,9 +17,9 @@ import { pipelineWithKilledNode, steeredPipeline } from './pipeline.ts';
 
 const NODES = isLong ? 2 : 1;
 const ITEMS = 4 * NODES;
-/** Slurm has no shorter time limit. */
+/** The shortest time limit that Slurm supports. */
 const LIMIT_S = 60;
-/** When a node returns, Slurm misses only those batch jobs that are older than 20 s. */
+/** When a node comes back, Slurm detects a lost batch job only if it is more than 20 s old. */
 const NODE_DOWN_MS = isLong ? 60_000 : 25_000;
 /** Each call of scontrol keeps trying for 18 s, so a master's first requeue fails only after 36 s. */
 const CONTROLLER_DOWN_MS = 60_000;
@@ -37,7 +38,7 @@ const threeRounds = async (user: User): Promise<void> => {
 
 const longPause = async (user: User): Promise<void> => {
   await user.run('touch hold');
-  // In the long form, the time limit comes before the masters leave by themselves.
+  // Without `--leave-idle`, the time limit expires before the paused masters leave by themselves.
   await user.submit(`--nodes ${NODES} --time ${LIMIT_S}s ${isLong ? '' : '--leave-idle 2'}`);
   await user.untilWitnessed('begun', NODES);
   await user.run('flockstep pause out; rm hold');
@@ -53,7 +54,8 @@ const controllerDown = async (user: User): Promise<void> => {
   await user.run('touch hold');
   await user.submit('--time 20m');
   await user.untilWitnessed('begun', 1);
-  // After a warning, the master needs its replacement at the moment when its command ends.
+  // Send the time-limit warning, so that the master requests its replacement as soon as its command
+  // finishes.
   const { host, pid } = (await user.status()).masters[0] ?? assert.fail('no master');
   assert.equal((await cluster.on(host, `kill -USR2 ${pid}`)).status, 0);
   const isDraining = async (): Promise<boolean> =>
@@ -108,7 +110,7 @@ const plainJob = async (user: User): Promise<void> => {
   await user.untilWitnessed('begun', 2);
   assert.deepEqual((await user.submit(options)).ids, [], 'no node is missing');
   assert.equal((await user.queue()).length, 3);
-  // `status` may show an answer of the batch system that is some seconds old.
+  // Poll, because `status` may show a queue listing that is several seconds old.
   await user.until('status to count the batch jobs', async () => {
     const { state, allocations: { running = 0, waiting = 0 } = {} } = await user.status();
     return state === 'running' && running >= 2 && running + waiting === 3;
@@ -153,7 +155,7 @@ const changedQueue = async (user: User): Promise<void> => {
   assert.deepEqual(distinct((await user.witnessed('begun')).map(({ queue }) => queue)), [second]);
 };
 
-/** The longest come first. */
+/** The scenarios, longest first. */
 const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'three rounds of allocations': threeRounds,
   'a pause for longer than the time limit, then resume': longPause,
@@ -161,7 +163,7 @@ const SCENARIOS: Readonly<Record<string, (user: User) => Promise<void>>> = {
   'a pipeline whose first step is steered': steeredPipeline,
   'a pipeline with a node killed in its first step': (user) =>
     pipelineWithKilledNode(user, NODES, loseNode),
-  // The scenario above contains this one, which helps to locate a fault.
+  // The previous scenario covers this case too, but running it alone helps to locate a failure.
   'a killed node': killedNode,
   'a plain job, which the site suspends for a while @gate': plainJob,
   'add after the end': addAfterEnd,

@@ -1,4 +1,7 @@
-/** A user on the login node of a cluster, with inputs and a command that leaves a witness. */
+/**
+ * Acts as a user on a cluster's login node. Provides inputs, and a command that logs each of its
+ * executions (as a `Witness` line).
+ */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Status } from '../../../src/base/records/generated/status.ts';
@@ -7,9 +10,12 @@ import { TIMEOUT_MS, type Cluster } from './cluster.ts';
 import { NATIVE, type Queued } from './native.ts';
 
 /**
- * A command waits while `hold` exists, unless it is the first of its master and `one-each` exists too.
- * Its second argument is a word by which a test tells commands apart. The nodes of the test's own
- * Slurm have one host name, and a rebooted node repeats its process ids.
+ * The test command. It waits while the file `hold` exists, except that each master's first command
+ * proceeds if `one-each` also exists. Its second argument is a label that lets tests distinguish
+ * commands.
+ *
+ * It identifies a master by node name, pid and start time, because the nodes of the private Slurm
+ * cluster share one host name, and a rebooted node reuses pids.
  */
 const SOLVE = `#!/bin/sh
 node=\${SLURMD_NODENAME:-$(hostname)}
@@ -43,7 +49,7 @@ export class User {
     this.cluster = cluster;
   }
 
-  /** The inputs are cases/1 to cases/ITEMS. */
+  /** Creates the test command and the inputs, cases/1 to cases/<items>. */
   static async logIn(cluster: Cluster, items: number): Promise<User> {
     const user = new User(cluster);
     assert.notEqual((await user.run('id -u')).stdout.trim(), '0', 'the user must not be root');
@@ -60,7 +66,7 @@ export class User {
     return assert.fail(`${message}\n${stdout}${stderr}`);
   }
 
-  /** Asserts the exit status 0. */
+  /** Runs a script on the login node, and asserts that it succeeds. */
   async run(lines: string): Promise<Ended> {
     const said = await this.cluster.on('login', lines);
     if (said.status === 0) return said;
@@ -75,7 +81,7 @@ export class User {
     }
   }
 
-  /** `ids` are those of the new batch jobs. */
+  /** Runs `flockstep submit`, and returns the IDs of the new batch jobs. */
   async submit(options: string, word = 'only'): Promise<{ ids: string[]; stderr: string }> {
     const { stdout, stderr } = await this.run(
       `flockstep submit --json --batch-system ${this.cluster.system} --input cases --output out \
@@ -110,7 +116,7 @@ export class User {
     ) as Status;
   }
 
-  /** `starts` has the first command of each master. */
+  /** Reads one of the command's logs. `starts` lists only the first command of each master. */
   async witnessed(file: 'starts' | 'begun' | 'ended'): Promise<Witness[]> {
     const lines = (await this.run(`cat ${file}`)).stdout.split('\n').slice(0, -1);
     return lines.map((line) => {
@@ -124,7 +130,10 @@ export class User {
     return this.until(`${count} lines in ${file}`, isSo);
   }
 
-  /** `wait` exits with 0, the queue empties, and items 1 to `items` have each one result and one ended command. */
+  /**
+   * Asserts that `wait` succeeds, that the queue empties, and that items 1 to `items` each have
+   * exactly one result and one completed execution.
+   */
   async assertDoneOnce(items: number): Promise<void> {
     await this.run('exec flockstep wait out');
     const expected = Array.from({ length: items }, (_, index) => `${index + 1}`).toSorted();

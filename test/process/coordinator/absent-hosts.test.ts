@@ -1,4 +1,7 @@
-/** Real masters that are refused, dropped or suspended, and what `status`, `why` and `results` say of them. */
+/**
+ * Tests what `status`, `why` and `results` report about real masters that are refused, dropped or
+ * suspended.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -50,7 +53,7 @@ const assertFinish = async (fixture: Fixture, masters: readonly Running[]): Prom
     assert.equal(status, 0, stderr);
 };
 
-/** Stops the masters while `body` runs. */
+/** Suspends the masters with SIGSTOP while `body` runs. */
 const whileStopped = async (masters: readonly Running[], body: () => Promise<void>) => {
   for (const { child } of masters) child.kill('SIGSTOP');
   try {
@@ -73,7 +76,7 @@ describe('on this host', { concurrency: 3 }, () => {
       const places = ['--create', '--input', '-', '--output', fixture.output, '--workers', '1'];
       return flockstep(t, ['master', ...member, ...places, '--', fixture.patient, '{}'], { stdin });
     };
-    // As under a launcher, the standard input of the second master never ends.
+    // Leave the second master's standard input open, as a launcher would.
     const [root, sleeper] = [start(0, list.join('')), start(1, null)];
     await haveBegun(fixture, 2);
     await whileStopped([sleeper], async () => {
@@ -128,7 +131,7 @@ describe('on this host', { concurrency: 3 }, () => {
     await once(holder, 'exit');
     await sleep(6_000);
     const { causes } = await whyOf(t, fixture.output);
-    // A busy machine may read slowly.
+    // Ignore `slow-files`, which a busy machine can cause.
     const blamed = causes.filter(({ cause }) => cause !== 'goes-well' && cause !== 'slow-files');
     assert.deepEqual(blamed, []);
     await assertFinish(fixture, [root, joiner]);
@@ -177,7 +180,8 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
       const local = await statusOf(output);
       assert.equal(local.state, 'resumable');
       assert.equal(await statusWaitMs(dir), 0);
-      // Here a live master with a slow clock leaves the same times, and its writes may show late.
+      // On a shared mount, `status` must wait: a live master with a slow clock would leave the same
+      // timestamps, and its writes may appear late.
       const shared = await statusOf(join(a.point, 'out'));
       assert.equal(shared.state, 'resumable');
       assert.ok(shared.watchedSeconds >= 5, `it waited for only ${shared.watchedSeconds} s`);

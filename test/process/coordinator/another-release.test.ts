@@ -1,4 +1,7 @@
-/** Two releases in one directory: whoever comes later is refused, and nobody calls records damaged. */
+/**
+ * Tests two flockstep releases in one directory. The one that arrives second must be refused, and
+ * neither may report the other's records as damaged.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +23,7 @@ test('a master cannot join a run of a different release, and that run continues 
   const fixture = makeFixture(t, 2);
   makePaths(fixture);
   const job = { command: [fixture.patient, '{}'] };
-  // As a master of another release, it takes nobody in.
+  // With --fail-fast, this master admits no joiners, just like a master of another release.
   const first = masterHere(t, fixture, { ...job, more: ['--fail-fast'] });
   await waitUntil(() => fixture.executions().length === 1, 'the first one to work');
   const roster = join(directoryOf(fixture), 'roster', 'one');

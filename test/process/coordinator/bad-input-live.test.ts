@@ -1,7 +1,7 @@
 /**
- * Registers overwritten under masters that work, and the records that only two clients have (the
- * cluster lock, the renewal configuration): by masters with injected identities.
- * model/bad-input.test.ts has further damage of both.
+ * Tests damage to the registers (state files) of running masters. Also tests damage to the proof's
+ * lock file and the renewal configuration, which exist only with two clients, by giving the masters
+ * fake client identities. model/bad-input.test.ts covers more kinds of damage.
  */
 import assert from 'node:assert/strict';
 import {
@@ -33,7 +33,10 @@ import { mastersHere } from '../masters-here.ts';
 import { makeFixture, waitUntil, type Fixture, type Running } from '../cli-helpers.ts';
 import { runAsClient } from '../../support/synthetic-client.ts';
 
-/** Damage is named after 2 s. A longer TTL could slow the heartbeats that heal it before then. */
+/**
+ * Use a short TTL. Damage is reported after 2 s, and a longer TTL could delay the heartbeat that
+ * should repair it before then.
+ */
 const words = (fixture: Fixture) =>
   ({
     size: 2,
@@ -48,10 +51,10 @@ const startPatient = async (t: TestContext, fixture: Fixture): Promise<Running[]
   return running;
 };
 
-/** Path of the register of the master with that pid. */
+/** Returns the path of the register of the master with this rank. */
 const registerOf = (fixture: Fixture, rank: number): string => {
   const registers = join(directoryOf(fixture), 'registers');
-  // Beside a register there may be a directory: its trail.
+  // Skip the directories in which masters write register updates under fresh names.
   const files = readdirSync(registers).filter((each) => each.endsWith('.json'));
   const name = files.find((each) =>
     readFileSync(join(registers, each), 'utf8').includes(`"rank":${rank},`),
@@ -129,7 +132,10 @@ test('every master reports the path of an active register that was replaced by a
   assertExecutedOnce(fixture, 3);
 });
 
-/** Both clients of one run. Under injected identities they prove the lock as two hosts do. */
+/**
+ * Runs two masters with different fake client identities, so that they prove the lock as two hosts
+ * would.
+ */
 const runClients = (fixture: Fixture): Promise<MasterOutcome[]> =>
   Promise.all(
     [0, 1].map((rank) =>
@@ -167,7 +173,7 @@ test(`masters on two clients reject a damaged lock file: ${Object.keys(plain).jo
   assertClientsDone(await runClients(fixture), 3);
   const epochs = join(directoryOf(fixture), 'epochs');
   const place = join(epochs, readdirSync(epochs)[0] as string);
-  // Each view has locks of its own: one of those of the view which the next run will make.
+  // Each view has its own lock files, so damage one of view 2, which the next run will create.
   const path = join(place, 'cluster.2.0.lock');
   const good = readFileSync(join(place, 'cluster.1.0.lock'));
   writeFileSync(path, good);

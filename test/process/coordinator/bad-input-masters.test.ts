@@ -1,4 +1,7 @@
-/** Masters that do not belong together: too many, twice, or of two runs; and when to stop. */
+/**
+ * Tests conflicting masters (too many, with duplicate ranks, or from different runs), and stop
+ * signals at various times.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -51,7 +54,8 @@ test('when two masters claim the same rank, all masters exit with an error that 
   makePaths(fixture);
   const claim = (rank: number) => master(t, fixture, { size: 3, rank });
   const first = claim(0);
-  // It has announced itself, so the two that come now see it, and it hears why they leave.
+  // Wait until the first master has announced itself, so that the next two see it and it learns why
+  // they exit.
   await untilFirstAnnounced(fixture);
   const running = [first, claim(1), claim(1)];
   const pids = running.slice(1).map(({ child }) => String(child.pid));
@@ -69,7 +73,7 @@ test('an active run admits masters with the same run ID and rejects all others',
   const first = masters(t, fixture, { size: 2, run: 'first', ...patient(fixture) });
   await waitUntil(() => begun(fixture) === 2, 'the first run to work');
   const joining = mastersHere(t, fixture, { size: 2, run: 'first', ...patient(fixture) });
-  // A refusal names any living member, and those who join may be members by then.
+  // The error may name any live member, including the masters that have just joined.
   const pids = [process, ...first.map(({ child }) => child)].map(({ pid }) => `pid ${pid}`);
   const names = (text: string): boolean => pids.some((pid) => text.includes(pid));
   const late = await Promise.all([
@@ -128,10 +132,10 @@ test('three masters started together without ranks agree on one view and complet
   }
 });
 
-/** Registers whose latest frame says so. */
+/** Counts the masters whose register (state file) shows that they are draining. */
 const draining = (fixture: Fixture): number => {
   const registers = join(directoryOf(fixture), 'registers');
-  // Beside them stand the places of fresh names, which are directories.
+  // Skip the directories in which masters write register updates under fresh names.
   return readdirSync(registers)
     .filter((name) => name.endsWith('.json'))
     .filter((name) =>

@@ -1,14 +1,16 @@
 /**
- * Crash points of calls: requester or replier end by SIGKILL before, in the middle of or after one of
- * their file calls, on a real directory, are started again, and go on to the end of the session.
+ * Tests the crash safety of remote calls on a real directory. The requester (caller) or the replier
+ * (callee) is sent SIGKILL before, during or after a file operation. It is then restarted, and must
+ * complete the session.
  *
- * A point is a kind of file call (src/testing/faults/shim.c kills), not a place in the code: whatever the
- * code does between two file calls is lost with the process either way. The short form strikes each
- * point once, and several in the successive lives of one session; with FLOCKSTEP_TEST_LONG=1 each is struck
- * at its first, second, ... time until there is none any more, in a session of its own.
+ * A crash point is a kind of file operation, intercepted by src/testing/faults/shim.c. Finer points
+ * are unnecessary, because anything done between two file operations is lost with the process. By
+ * default, each point is tried once, and one session covers several points through successive
+ * restarts. With FLOCKSTEP_TEST_LONG=1, every occurrence of each point is tried in its own session.
  *
- * Only the outbox and the journal have a point at "fsync". A call and a reply are not synced, because
- * the side that waits for them asks again. A slot is a line of the journal and has no file of its own.
+ * Only the requester's log (outbox) and the replier's log (journal) have `fsync` points. Calls and
+ * replies are not synced, because the waiting side retries. Slots are stored as journal lines, so
+ * they have no files of their own.
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -20,7 +22,7 @@ import { CallJob, type JobWish, type Role } from '../../support/call-job.ts';
 import { isLong } from '../../support/long.ts';
 
 const AT_ONCE = 3;
-/** Of one test in its long form. */
+/** The timeout of one test with FLOCKSTEP_TEST_LONG=1. */
 const LONG_MS = 1_800_000;
 const LIMIT = isLong ? { timeout: LONG_MS } : {};
 
@@ -31,7 +33,7 @@ interface Point {
   readonly call: string;
   readonly path: string;
   readonly phases: readonly ('before' | 'half' | 'after')[];
-  /** Which time the short form strikes. */
+  /** The occurrence of the operation at which to crash by default, counted from 1. */
   readonly at?: number;
   readonly isLarge?: boolean;
 }
@@ -107,22 +109,26 @@ const nameOf = ({ role, call, path }: Point, phase: string): string =>
 const ruleOf = ([{ call, path, at = 1 }, phase]: Death): string =>
   `${call} kill ${phase} ${at} ${path}`;
 
-/** Of each role: more deaths in one session would leave too little of its minute. */
+/**
+ * The maximum number of crashes per role in one session. More would use up too much of the
+ * session's one-minute limit.
+ */
 const DEATHS_MAX = 4;
 
 const fileOf = ({ role, path, isLarge }: Point): string =>
   `${role} ${path.split('~')[0]} ${isLarge}`;
 
 /**
- * Before an act is after the one before it. A torn line is dropped whatever it says, so one torn
- * write stands for all of its file. Of the acts of one step, the first is struck.
+ * Selects the crashes that are tried by default. `before` is omitted, because it equals `after` for
+ * the previous operation. One torn write per file suffices, because a torn line is dropped whatever
+ * it contains. Within each step, only the first operation is tried.
  */
 const isInShortForm = (point: Point, phase: Death[1]): boolean =>
   phase === 'half'
     ? point === POINTS.find((each) => each.call === 'write' && fileOf(each) === fileOf(point))
     : phase === 'after' && point === POINTS.find(({ step }) => step === point.step);
 
-/** What the short form strikes, by session. */
+/** The default crashes, grouped by session. */
 const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) => {
   const deaths = POINTS.filter((each) => (each.isLarge ?? false) === isLarge).flatMap((each) =>
     each.phases.filter((phase) => isInShortForm(each, phase)).map((phase): Death => [each, phase]),
@@ -137,7 +143,10 @@ const GROUPS: readonly (readonly Death[])[] = [false, true].flatMap((isLarge) =>
 describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }, () => {
   const shim = shimForSuite();
 
-  /** False when the act did not happen so often. */
+  /**
+   * Crashes at occurrence number `time` of a point. Returns false if the point did not occur that
+   * often.
+   */
   const strike = async (
     { role, call, path, isLarge = false }: Point,
     phase: string,
@@ -154,7 +163,10 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     return job.deaths.length === 1;
   };
 
-  /** Each in a life of its own of one session; gives those that did not come to pass. */
+  /**
+   * Runs one session that crashes at each of these points in turn, restarting after each. Returns
+   * the crashes that were not reached.
+   */
   const strikeInTurn = async (deaths: readonly Death[]): Promise<readonly Death[]> => {
     const of = (role: Role) => deaths.filter(([point]) => point.role === role);
     const job = await CallJob.run(shim, {
@@ -187,7 +199,8 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
           const rest = await strikeInTurn(left);
           for (const role of ['requester', 'replier'] as const) {
             const [next] = left.filter(([point]) => point.role === role);
-            // In its first life whoever is to die does; what a later life did not come to is struck in another session.
+            // Each role's first crash must be reached. Later ones that were missed are tried in
+            // another session.
             assert(
               next === undefined || !rest.includes(next),
               `not met: ${next && nameOf(...next)}`,
@@ -231,13 +244,13 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
     LIMIT,
     async () => {
       for (let seed = 1; seed <= (isLong ? 200 : 1); seed += 1) {
-        // Of the numbers that a linear congruence gives.
+        // Derives a pseudorandom number from the seed, the role and the restart count.
         const draw = (role: Role, life: number): number =>
           (seed * 48_271 + life * 16_807 + (role === 'replier' ? 0 : 69_621)) % 97;
         const rules = (role: Role, life: number): readonly string[] => {
           const drawn = draw(role, life);
           const when = ['before', 'half', 'after'][drawn % 3];
-          // Not the files of the witnesses.
+          // Exclude the files in which the test logs executions.
           const path = role === 'requester' && drawn % 2 === 0 ? '/outbox' : '/shared/';
           return life > 4 ? [] : [`change kill ${when} ${drawn + 1} ${path}`];
         };
@@ -268,7 +281,8 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
         world.rule([]);
         await world.restart();
         await world.settle();
-        // Expired before it died, or a full lease since: nothing between.
+        // Either the client expired before the crash, or it got a full new lease at the restart.
+        // Wait long enough for both.
         await world.advance(leaseMs + graceMs + 1);
         await world.settle();
         headerSays(await session.ask(0, 2, [add(3)]), STATUS.BADSESSION);

@@ -1,7 +1,7 @@
 /**
- * A million calls through one session of 16 slots, over real registers and a real journal: neither
- * memory nor files nor descriptors nor the journal grow. By default 20 000; FLOCKSTEP_TEST_LONG=1 makes
- * them a million volatile ones and 100 000 persistent ones.
+ * Makes many remote calls through one 16-slot session on real files, and checks that memory, file
+ * count, descriptors and the call journal stay bounded. The default is 20 000 calls. With
+ * FLOCKSTEP_TEST_LONG=1, it makes a million volatile calls and 100 000 persistent ones.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -15,9 +15,12 @@ import { isLong } from '../../support/long.ts';
 
 const child = resolve(import.meta.dirname, '../call-million-child.js');
 const SLOTS = 16;
-/** What a heap may differ by from one collection to another. */
+/** The tolerated difference in heap size between garbage collections. */
 const HEAP_NOISE_BYTES = 1024 * 1024;
-/** A group of 16 lines, and a snapshot beside what it replaces. */
+/**
+ * An allowance for one group commit of 16 lines, and for a snapshot that coexists with the lines
+ * that it replaces.
+ */
 const JOURNAL_NOISE_BYTES = 128 * 1024;
 
 const run = async (

@@ -1,4 +1,4 @@
-/** Real masters in processes of their own call each other through a real directory. */
+/** Tests remote calls between real masters, in separate processes that share a real directory. */
 import assert from 'node:assert/strict';
 import { fork, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
@@ -128,7 +128,7 @@ const finish = async ({ fixture, masters }: Run): Promise<void> => {
     assert.deepEqual(await master.ended(), { exitCode: 0, error: null });
 };
 
-/** Everything below a folder but the folders themselves. */
+/** Recursively lists the names of the regular files in a directory. */
 const filesIn = (path: string): string[] =>
   existsSync(path)
     ? readdirSync(path, { recursive: true, withFileTypes: true })
@@ -188,7 +188,7 @@ test('masters call each other over persistent sessions with a cluster key and a 
   assert.ok(filesIn(join(callJournal, run.epoch, 'rank-1')).length > 0);
 });
 
-/** A process outside the view, in this one. */
+/** Creates a mailbox through which the test process makes calls without being a member. */
 const toolOf = (run: Run): ListingMail =>
   new ListingMail({
     epoch: run.epoch,
@@ -210,7 +210,7 @@ const requesterOf = (run: Run, key: Uint8Array | null, mail = toolOf(run)): Requ
     key,
   });
 
-/** Posts one call as it is and waits for the refusal. */
+/** Posts the text of a call unchanged, and waits for its refusal. */
 const refusalOf = async (run: Run, text: string): Promise<Reply> => {
   const mail = toolOf(run);
   const name = `${realRandom.hex(16)}.o1`;

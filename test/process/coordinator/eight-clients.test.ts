@@ -1,10 +1,13 @@
 /**
- * Masters that are a client each, by a mount of their own: they prove the lock, do items, wait, lose one of them
- * and end. Each mount counts what it is asked, so this is also what a job costs a file server (docs/performance.md).
+ * Runs masters that each have their own mount, and so are separate clients. They prove the lock,
+ * run items, idle, lose one master and finish. Each mount counts its requests, which measures the
+ * load that a job puts on a file server (docs/performance.md).
  *
- * The short form bounds only what a busy machine cannot raise: the rate of an idle master, and the changes of
- * names for an item. Reads grow with the duration of a job, so model/item-cost counts them in virtual time. The
- * long form needs a quiet machine: it has the default settings, counts all requests and gives the figures of that page.
+ * By default, the test bounds only the figures that a busy machine cannot inflate: an idle master's
+ * request rate, and the directory changes per item. Reads grow with a job's duration, so
+ * model/item-cost counts them in virtual time. The long form (FLOCKSTEP_TEST_LONG=1) needs a quiet
+ * machine. It uses the default settings, counts all requests, and produces the figures in
+ * docs/performance.md.
  */
 import assert from 'node:assert/strict';
 import {
@@ -36,31 +39,46 @@ const TTL_S = isLong ? 30 : 12;
 const RENEW_S = isLong ? 60 : 0;
 const BEAT_S = memberIntervalsFor(1000 * TTL_S, false).beatMs / 1000;
 const ITEMS_EACH = isLong ? 500 : 10;
-/** The end of a bag is not what an item costs. */
+/**
+ * The fraction of items to count. The last ones are excluded, because their cost is not typical.
+ */
 const COUNTED_PART = 0.9;
 const WAIT_MS = isLong ? 600_000 : 120_000;
-/** Masters whose commands run look ever less often. */
+/**
+ * The time to wait before measuring, because masters poll less and less often while their commands
+ * run.
+ */
 const SETTLE_MS = isLong ? 30_000 : 4_000;
 const WINDOW_MS = isLong ? 600_000 : 4_000;
 
-/** Requests of an idle master in a heartbeat: usual are 25 to 30, and 40 in the long form. */
+/**
+ * The limit on an idle master's requests per heartbeat. Typical values are 25 to 30, or 40 in the
+ * long form.
+ */
 const IDLE_MAX = isLong ? 60 : 45;
 const NAME_CHANGES = ['CREATE', 'LINK', 'UNLINK', 'RENAME', 'MKDIR', 'RMDIR'];
 /**
- * An item that shares no transaction needs three (claim, commit, completion), each created, linked and
- * unlinked, and its result with a folder. Usual are 6.
+ * The limit on directory changes per item. Without batching, an item needs three transactions
+ * (claim, commit, completion), each created, linked and unlinked, plus its result file and a
+ * directory. A typical value is 6.
  */
 const NAME_CHANGES_MAX = 3 * 3 + 2;
-/** All requests of an item in the long form: usual are 25. */
+/** The limit on all requests per item in the long form. A typical value is 25. */
 const ITEM_MAX = 30;
-/** Requests a second of an idle master that is not root, in the long form: usual are 7.4 to 8.8. */
+/**
+ * The limit on requests per second of an idle master other than root, in the long form. Typical
+ * values are 7.4 to 8.8.
+ */
 const OTHER_MAX = 9.5;
-/** From three masters to eight: what each asked of each other one would grow by 3.5. */
+/**
+ * The allowed growth from three masters to eight. If every master polled every other, the factor
+ * would be 3.5.
+ */
 const IDLE_GROWTH_MAX = 1.5;
 const ITEM_GROWTH_MAX = 2;
 
 interface Cost {
-  /** Requests of each master in a heartbeat. */
+  /** The requests of each idle master per heartbeat. */
   readonly idle: number;
   readonly item: number;
 }
@@ -71,7 +89,10 @@ interface Fixture {
   readonly masters: Started[];
 }
 
-/** Masters first, then their mounts, then the files: nothing is removed through a mount. */
+/**
+ * Kills the masters, unmounts, and only then removes the files, so that nothing is removed through
+ * a mount.
+ */
 const clear = async ({ root, mounts, masters }: Fixture): Promise<void> => {
   for (const { pid } of masters) signalEach([-pid], 'SIGKILL');
   await Promise.allSettled(masters.map(({ ended }) => ended));
@@ -81,7 +102,10 @@ const clear = async ({ root, mounts, masters }: Fixture): Promise<void> => {
   rmSync(root, { recursive: true, force: true });
 };
 
-/** Who began which item, in turn: the command says so itself. */
+/**
+ * Returns the rank and item of each started command, in order, from the log that the commands
+ * write.
+ */
 const begun = (root: string): { rank: number; name: string }[] =>
   (existsSync(join(root, 'witness')) ? readFileSync(join(root, 'witness'), 'utf8') : '')
     .split('\n')
@@ -91,7 +115,7 @@ const begun = (root: string): { rank: number; name: string }[] =>
       return { rank: Number(rank), name };
     });
 
-/** All wait for a file `go`; the item `long` then lasts until there is a file `open`. */
+/** Every command waits for the file `go`. The item `long` then also waits for the file `open`. */
 const COMMAND = [
   'echo "$RANK ${2##*/}" >>"$1/witness"',
   'until [ -e "$1/go" ]; do sleep 0.2; done',
@@ -105,7 +129,8 @@ const startMaster = (context: TestContext, { root, mounts }: Fixture, rank: numb
     ...['master', '--create', '--json', '--size', `${mounts.length}`, '--rank', `${rank}`],
     ...['--workers', '1', '--member-ttl', `${TTL_S}`, '--renew-interval', `${RENEW_S}`],
     ...['--cluster-timeout', '60', '--run-id', 'clients'],
-    // Under fresh names, heartbeats would count as changes of names.
+    // Force in-place writes, because heartbeats written to new files would count as directory
+    // changes.
     ...(isLong ? [] : ['--carrier', 'in-place']),
     ...['--input', join(point, 'in'), '--output', join(point, 'out')],
   ];
@@ -113,7 +138,7 @@ const startMaster = (context: TestContext, { root, mounts }: Fixture, rank: numb
   return start(context, words, { RANK: `${rank}` });
 };
 
-/** Of all mounts. */
+/** Sums the request counts of all mounts, by kind. */
 const countsOf = (mounts: readonly CountingMount[]): Map<string, number> => {
   const all = new Map<string, number>();
   for (const mount of mounts)
@@ -121,7 +146,7 @@ const countsOf = (mounts: readonly CountingMount[]): Map<string, number> => {
   return all;
 };
 
-/** Begins to count; the result says the requests since, for each of so many. */
+/** Starts counting. The returned function gives the requests made since then, divided by `each`. */
 const counter = (
   mounts: readonly CountingMount[],
 ): ((each: number) => { total: number; nameChanges: number; text: string }) => {
@@ -141,7 +166,10 @@ const counter = (
   };
 };
 
-/** In the long form one job at a time does its items: on busy processors an item takes longer than its 0.2 s. */
+/**
+ * In the long form, the jobs take turns running their items, because an item takes longer than its
+ * 0.2 s when the CPUs are busy.
+ */
 const turns = new SerialQueue();
 
 const story = async (context: TestContext, fixture: Fixture, size: number): Promise<Cost> => {
@@ -200,7 +228,7 @@ const story = async (context: TestContext, fixture: Fixture, size: number): Prom
   const ends = await Promise.all(masters.map(({ ended }) => ended));
   for (const [rank, end] of ends.entries())
     assert.equal(end.status, rank === lost ? null : 0, `master ${rank} of ${size}: ${end.stderr}`);
-  // Root reports for all.
+  // Only root prints a report, which covers all masters.
   const reports = ends.filter(({ stdout }) => stdout !== '').map(reportIn);
   assert.deepEqual(
     reports.map((each) => [each.verified, each.clients, each.masters, each.published]),
@@ -224,7 +252,8 @@ test(
   'eight clients prove the lock, lose a master and finish the job with few file server requests',
   { skip: bindfsMissing },
   async (context) => {
-    // At once, since both wait most of the time. Where one fails the other one still ends, and is cleared.
+    // Run the jobs concurrently, because they mostly wait. If one fails, the others still finish
+    // and are cleaned up.
     const ends = await Promise.allSettled(SIZES.map((size) => costOf(context, size)));
     const costs = ends.map((end) => {
       if (end.status === 'rejected') throw end.reason;

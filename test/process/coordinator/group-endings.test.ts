@@ -1,4 +1,7 @@
-/** How real programs meet signals, fail-fast, finished members and their own mistakes. */
+/**
+ * Tests how real group programs handle signals, fail-fast, members that have finished, and their
+ * own errors.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +31,7 @@ const endsOf = async (members: readonly Started[], statuses?: number[]): Promise
 const awaitFiles = (root: string, ...names: string[]): Promise<void> =>
   waitUntil(() => names.every((name) => existsSync(join(root, name))), names.join(), TIMEOUT_MS);
 
-/** As a batch system does. */
+/** Signals the members and all their descendants, as a batch system does. */
 const signalAll = (members: readonly Started[], signal: NodeJS.Signals): void =>
   signalEach(
     members.flatMap(({ pid }) => withDescendants(pid)),

@@ -1,4 +1,4 @@
-/** `why` and `status` on real programs that hang, and on groups that have ended. */
+/** Tests `why` and `status` on real programs that hang, and on groups that have ended. */
 import assert from 'node:assert/strict';
 import { hostname } from 'node:os';
 import { describe, test, type TestContext } from 'node:test';
@@ -22,7 +22,10 @@ const plain = (text: string): string =>
 const hang = (context: TestContext, program: string, size: number) => {
   const { output, members } = startPrograms(context, program, size, { member_ttl: 3600 });
   const run = (...words: string[]) => startCli(context, [...words, output]).ended;
-  /** Members publish their waits one by one, so the earlier answers are of a part of them. */
+  /**
+   * Polls `why` until it gives the expected answer. Each member publishes what it is waiting for
+   * separately, so early answers may be incomplete.
+   */
   const whyBecomes = async (cause: string, text: string): Promise<Why> => {
     let record: Why | undefined;
     const isExpected = async (): Promise<boolean> => {

@@ -1,4 +1,7 @@
-/** `flockstep qualify` as people and launchers start it: real processes on a real directory. */
+/**
+ * Tests `flockstep qualify` as users and launchers start it, with real processes on a real
+ * directory.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
@@ -21,7 +24,7 @@ const recordIn = ({ stdout, stderr }: Ended): Qualification => {
   return value;
 };
 
-/** A master with an injected client. */
+/** Runs a master with a fake client identity. */
 const asClient = (
   context: TestContext,
   client: string,

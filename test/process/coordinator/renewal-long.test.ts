@@ -1,7 +1,8 @@
 /**
- * Many generations, 0.2 s apart: whatever a master holds or writes stays as large as it was.
+ * Renews the lock proof many times, 0.2 s apart, and checks that a master's files, descriptors and
+ * memory do not grow.
  *
- * FLOCKSTEP_GENERATIONS sets how many; the long form has a thousand.
+ * FLOCKSTEP_GENERATIONS sets the number of renewals, which is 1000 with FLOCKSTEP_TEST_LONG=1.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, statSync, writeFileSync } from 'node:fs';
@@ -34,7 +35,8 @@ test(
     const settings = {
       renewIntervalMs: 200,
       renewJitter: 0,
-      // A renewal may take a third of it; one that is late costs a view, which counts anew.
+      // Use a long TTL. A renewal times out after a third of it, which starts a new view and resets
+      // the generation count.
       memberTtlMs: 60_000,
       usageEvery: every,
       command: ['sh', '-c', 'while [ ! -e "$1.go" ]; do sleep 0.2; done', 'sh', '{}'],
@@ -105,10 +107,12 @@ test(
     assert.ok(first !== undefined);
     for (const each of files) {
       assert.equal(each.registers.names, first.registers.names);
-      // A register is two lines and a tail below 32 bytes.
+      // A register (a master's state file) has two fixed-size lines and a variable tail of under 32
+      // bytes.
       assert.ok(Math.abs(each.registers.bytes - first.registers.bytes) <= 64, 'registers');
       assert.ok(each.evidence.names <= 66, `evidence of ${each.evidence.names} generations`);
-      // Two nonces of the master, two of its prover, and the register of that.
+      // Allow five files per master: two nonces of its own, two of its prover, and the prover's
+      // register.
       assert.ok(each.litmus.names <= 5 * job.masters.length, `${each.litmus.names} nonce files`);
       assert.ok(each.payloads.names <= first.payloads.names + 1, 'payloads');
     }

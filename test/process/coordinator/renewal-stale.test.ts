@@ -1,4 +1,8 @@
-/** Files outlive processes: what an earlier life, or an earlier moment, wrote is met again and ignored. */
+/**
+ * Tests that masters ignore stale proof messages, whether from earlier in the run or from a
+ * previous process. The tests write such messages into the registers, the files in which masters
+ * publish their state.
+ */
 import assert from 'node:assert/strict';
 import { closeSync, openSync, readdirSync, readFileSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
@@ -32,17 +36,17 @@ const registerOf = (job: Job, rank: number, besides: readonly string[] = []): st
   return found;
 };
 
-/** In which every master looks at the registers of the others, also on a busy machine. */
+/** Long enough for every master to read the others' registers, even on a busy machine. */
 const READ_MS = 1_000;
 
-/** In place, as its owner writes, whose descriptor stays open. */
+/** Writes into a register in place, because its owner keeps the file open. */
 const writeInto = (path: string, bytes: Uint8Array, at: number): void => {
   const descriptor = openSync(path, 'r+');
   writeSync(descriptor, bytes, 0, bytes.length, at);
   closeSync(descriptor);
 };
 
-/** Root's register, as if root had just said that request again. */
+/** Rewrites root's register as if root had just reissued an old renewal request. */
 const replayRequest = (path: string, request: RenewalRequest): void => {
   const bytes = readFileSync(path);
   const reading = readRegister(bytes);
@@ -65,7 +69,8 @@ const assertSound = (job: Job, atLeast: number): void => {
   for (const { generation, attempts, successes, failures, earlier } of all) {
     assert.equal(generation, all[0]?.generation);
     assert.deepEqual([attempts, successes, failures], [Number(generation), Number(generation), 0]);
-    // A renewal that a busy machine makes late costs a view, and the next one counts anew.
+    // Include earlier views, because on a busy machine a late renewal starts a new view, which
+    // resets the count.
     assert.ok(Number(generation) + earlier.attempts >= atLeast, `generation ${generation}`);
   }
 };
@@ -75,7 +80,7 @@ test('replayed old renewal requests are quarantined, and later renewals still su
   const job = new Job(context, { masters: 3, settings });
   await job.reach(1);
   const path = registerOf(job, 0);
-  // Between two views root asks for nothing.
+  // Wait, because root's register has no renewal request between two views.
   await waitUntil(() => isRenewalRequest(frameIn(path)?.renewal), 'root to ask');
   const request = frameIn(path)?.renewal;
   assert.ok(isRenewalRequest(request), 'root has asked');
@@ -84,7 +89,8 @@ test('replayed old renewal requests are quarantined, and later renewals still su
       () => job.masters.every((each) => each.generation >= generation),
       'a generation',
     );
-    // Root is stopped meanwhile: its next words would take the place of these before anybody has read them.
+    // Suspend root, because its next write would replace the replayed request before the others
+    // read it.
     const root = job.masters[0]?.child ?? assert.fail();
     root.kill('SIGSTOP');
     replayRequest(path, request);
@@ -119,7 +125,8 @@ test('registers, views and renewal requests left by a killed run do not affect t
   const job = new Job(context, { masters: 2, settings, resumes: earlier });
   await job.reach(1);
   for (const master of job.masters) assert.ok(master.events('joined')[0]?.event.resumed);
-  // The old life's last words, each over the register of the same rank: same epoch, same generations.
+  // Overwrite each register with the final contents from the same rank in the previous run, which
+  // has the same epoch and generation numbers.
   for (let round = 0; round < 4; round++) {
     const seen = Math.max(...job.masters.map(({ generation }) => generation));
     for (const rank of [0, 1]) {

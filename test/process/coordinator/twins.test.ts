@@ -1,6 +1,7 @@
 /**
- * Two masters that cannot be told apart by pid or host name, as two containers of one image: they
- * are two members. They have one kernel and one mount, so they are one client and prove nothing.
+ * Tests two masters that have the same pid and host name, as in two containers from one image. They
+ * must count as two members. They share a kernel and a mount, so they are a single client and
+ * cannot verify the lock.
  */
 import { test } from 'node:test';
 import assert from 'node:assert/strict';

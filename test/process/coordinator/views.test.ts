@@ -1,4 +1,7 @@
-/** Real masters that join, leave, sleep and are killed while the job goes on. Their timing: model/takeover. */
+/**
+ * Tests real masters that join, leave, stall or are killed while the job continues. The timing of a
+ * takeover is tested in model/takeover.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +43,7 @@ const killAndResume = async (
 };
 
 describe('views', { concurrency: 2 }, () => {
-  // process/frontends/cli-signals kills a peer.
+  // Killing a master other than root is tested in process/frontends/cli-signals.
   test("row 34: the other masters take over root's items after it is killed with SIGKILL", async (context) => {
     const job = new WitnessedJob(context, ITEMS);
     const masters = job.startRun(3);
@@ -64,7 +67,8 @@ describe('views', { concurrency: 2 }, () => {
     );
   });
 
-  // model/views simulates the next two, and the storm has them with real processes.
+  // The next two cases are also simulated in model/views, and process/runner/storm covers them with
+  // real processes.
   test(
     'a root that stalls past the TTL rejoins, and the new root prints the report',
     { skip: skipUnlessLong },
@@ -114,7 +118,7 @@ describe('views', { concurrency: 2 }, () => {
     },
   );
 
-  // process/runner/compaction resumes under another run id.
+  // Resuming under a different run ID is tested in process/runner/compaction.
   test('row 32: a run can be restarted immediately under the same ID after all masters are killed', async (context) => {
     const job = await killAndResume(context, (killed) => killed.startRun(2));
     assert.deepEqual(viewsOf(job), ['1.json', '2.json']);

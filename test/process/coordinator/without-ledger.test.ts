@@ -1,4 +1,7 @@
-/** What a real group without items leaves, and what commands and later members make of it. */
+/**
+ * Tests which files a real group without items leaves behind, and how commands and later members
+ * handle its directory.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

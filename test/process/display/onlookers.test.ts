@@ -1,4 +1,7 @@
-/** `--metrics` and `--notify`: whole files while a job runs, one notice of its end, and what it says. */
+/**
+ * Tests that `--metrics` files are always complete while a job runs, and that `--notify` reports
+ * the end of the job once, with the right content.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, readdirSync } from 'node:fs';
@@ -19,14 +22,14 @@ import {
 import { CLI, processesWith, signalEach } from '../../support/processes.ts';
 
 interface Reported {
-  /** Each notice: its variables and its text. */
+  /** Returns the environment variables and the text of each notification. */
   readonly notices: () => readonly Readonly<Record<string, string>>[];
   readonly command: string;
 }
 
 const NAMES = ['EVENT', 'DONE', 'FAILED', 'LEFT', 'EXIT', 'JOB', 'MESSAGE'];
 
-/** A command that keeps what it is told in files, one for each notice. */
+/** Creates a `--notify` command that saves each notification to a separate file. */
 const keeping = ({ path }: Fixture): Reported => {
   const directory = join(path, 'notices');
   mkdirSync(directory);
@@ -154,7 +157,7 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     const { path } = makeFixture(t, 0);
     const said: string[] = [];
     const places = { output: path, dir: path };
-    // The child of the shell has the path in its environment.
+    // The path in its environment lets the test find the shell's child process.
     const command = `MARK='${path}' sleep 600 & wait`;
     t.after(() => signalEach(processesWith(path), 'SIGKILL'));
     const notifier = new Notifier(command, places, (line) => said.push(line), 300);

@@ -1,4 +1,7 @@
-/** What people get back: `run --print`, `--joblog`, `results` and its export. */
+/**
+ * Tests the ways to get a job's output: `run --print`, `--joblog`, `results` and
+ * `results --export`.
+ */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,6 @@
-/** `report`: the file it makes, as a browser shows it, and what it leaves alone. */
+/**
+ * Tests `report`: how a browser displays the HTML file, and that other files are left unchanged.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +19,9 @@ import { missingPrograms, programPath, repository } from '../targets/support.ts'
 const skip = missingPrograms({ chromium: 'chromium' });
 
 const HOSTILE = '<img src=x onerror=alert(1)>.txt';
-/** What else a name or an output may hold that is more than text to somebody. */
+/**
+ * More strings for names and output that have a special meaning in HTML, JavaScript or a terminal.
+ */
 const ODD = ['</script><script>alert(2)</script>', 'a\u2028b', 'c\u001b[31md', '<!--', '$&$1'];
 
 const runJob = async (t: TestContext): Promise<Fixture> => {
@@ -42,7 +46,7 @@ const report = ({ path }: Fixture, ...words: readonly string[]): Promise<Ended> 
 
 interface Shown {
   readonly page: Page;
-  /** What the page asked for, complained of, or wanted to say in a window. */
+  /** The page's requests, console messages, errors and dialogs. */
   readonly noise: readonly string[];
 }
 
@@ -106,7 +110,7 @@ test(
     await page.click('#causes button');
     assert.equal(await page.locator('.tools output').textContent(), '2 of 20 items');
     assert.deepEqual(noise, [`request file://${file}`]);
-    // What the policy is for: a script that is not the report's own does not run.
+    // The content security policy must block any script that is not part of the report.
     await page.evaluate(
       `document.body.append(Object.assign(document.createElement('script'), { text: 'document.title = "run"' }))`,
     );
@@ -116,7 +120,7 @@ test(
 
 const ITEMS = 100_000;
 
-/** As of a night on 50 hosts with 16 workers each. */
+/** Generates results that resemble an overnight job on 50 hosts with 16 workers each. */
 const manyResults = (): ItemResult[] => {
   const free = new Float64Array(800);
   return Array.from({ length: ITEMS }, (_, index) => {

@@ -1,4 +1,7 @@
-/** Programs fail under the real runtimes of their languages, and the summary has their own messages. */
+/**
+ * Runs failing programs under real language runtimes, and checks that the summary shows each
+ * program's own error message.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -13,9 +16,9 @@ interface Language {
   readonly file: string;
   readonly source: string;
   readonly build?: string;
-  /** `{}` selects the way to fail. */
+  /** The item's value, `{}`, selects how the program fails. */
   readonly command: string;
-  /** The message for each such way. */
+  /** The expected message for each kind of failure. */
   readonly messages: Readonly<Record<string, RegExp>>;
 }
 

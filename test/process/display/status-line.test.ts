@@ -1,4 +1,4 @@
-/** `status` shows the line that continues a job. */
+/** Tests that `status` shows the command line that resumes a job. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { realpathSync, renameSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** `flockstep status`: of a running job, a dead one, a finished one, a failed one, and of no job at all. */
+/**
+ * Tests `flockstep status` on running, dead, finished and failed jobs, and on a directory without a
+ * job.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** `results --print`, and what a run says of the items that it has not printed. */
+/** Tests `results --print`, and how a run reports the items whose output it did not print. */
 import assert from 'node:assert/strict';
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Every command that draws works on a terminal that reports no size, or a tiny one. */
+/** Tests that commands with terminal output work when the terminal is tiny or reports no size. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { test, type TestContext } from 'node:test';
@@ -19,7 +19,7 @@ const onTerminal = (t: TestContext, cwd: string, size: number, line: string) => 
   return child;
 };
 
-/** Both streams are in `stdout`, as on a terminal. */
+/** Runs a command and merges its standard error into `stdout`, as a terminal would. */
 const shown = async (cwd: string, columns: number, line: string): Promise<Ended> => {
   const ended = await command(line.split(' '), { cwd, columns, environment: { TERM: 'xterm' } });
   return { ...ended, stdout: ended.stdout + ended.stderr };
@@ -63,7 +63,7 @@ test(
       const { ended } = capture(child);
       let drawn = '';
       child.stdout.on('data', (chunk: unknown) => (drawn += String(chunk)));
-      // Only the screen of a job has a coloured last line.
+      // The last line is coloured only once `top` is displaying the job.
       await waitUntil(() => drawn.includes('\u001b[33m') || child.exitCode !== null, 'the job');
       child.stdin.write('j\r q?xq');
       const { status, stdout } = await ended;

@@ -1,6 +1,7 @@
 /**
- * What looking on asks of the file system: the calls on names and contents below the job's directory, as strace
- * sees them. FLOCKSTEP_TOP_ITEMS and FLOCKSTEP_TOP_MASTERS say how large the job is.
+ * Measures the file system load of `status` and `top`, using strace to count their path lookups and
+ * reads in the job's directory. FLOCKSTEP_TOP_ITEMS and FLOCKSTEP_TOP_MASTERS set the size of the
+ * job.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -22,7 +23,12 @@ const REQUESTS_A_SECOND = 5;
 const TRACE = ['-f', '-y', '-qq', '-e', 'trace=%file,read,pread64,getdents64'];
 const isTraceable = spawnSync('strace', [...TRACE, '-o', '/dev/null', 'true']).status === 0;
 
-/** Names that were asked for, how many of those were repeated looks at a register, and all calls. */
+/**
+ * Counts the system calls in an strace log that refer to `dir`:
+ * - `requests`: calls that look up a path.
+ * - `polls`: repeated requests for a register, the file in which a master publishes its state.
+ * - `calls`: all calls.
+ */
 const callsIn = (log: string, dir: string): { requests: number; polls: number; calls: number } => {
   const lines = readFileSync(log, 'utf8')
     .split('\n')
@@ -38,7 +44,10 @@ const callsIn = (log: string, dir: string): { requests: number; polls: number; c
   };
 };
 
-/** Traces a command until it ends, or for so many seconds once it has said something. */
+/**
+ * Traces a command until it exits. With `--follow`, stops it WATCHED_SECONDS after its first line
+ * of output.
+ */
 const trace = async (
   t: TestContext,
   { path, output }: { readonly path: string; readonly output: string },
@@ -100,9 +109,11 @@ test(
       `${ITEMS} items, ${MASTERS} masters: status ${once.requests} requests (${once.polls} polls in ${watchedSeconds} s, ${once.calls} calls); ` +
         `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
     );
-    // Four of them renew the names of the job's two directories (host/fs/name-cache.ts).
+    // Four of these requests refresh the name cache for the job's two directories
+    // (host/fs/name-cache.ts).
     assert.ok(once.requests - once.polls <= 41, 'status');
-    // It polls until a heartbeat comes: root alone for a second, and then all masters.
+    // `status` polls until it sees a heartbeat. It polls only root for the first second, and then
+    // all masters.
     const watched = watchedSeconds < 1 ? 1 : MASTERS;
     assert.ok(once.polls <= watched * (12 + 8 * watchedSeconds), 'the polls of status');
     assert.ok(each > 0 && each <= REQUESTS_A_SECOND, 'top');

@@ -1,4 +1,7 @@
-/** `flockstep top` in real terminals: what it says at each size, its keys, and the terminal afterwards. */
+/**
+ * Tests `flockstep top` in real terminals: its display at each size, its key bindings, and the
+ * state of the terminal after it exits.
+ */
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +19,10 @@ const SIZES = [
   { columns: 200, rows: 50 },
 ] as const;
 
-/** Items that wait for `go`, and one whose name and last words would do something to a terminal. */
+/**
+ * The item whose name and error output contain terminal control sequences. The job's other items
+ * wait for the file `go`.
+ */
 const HOSTILE = 'evil\u001b[2J\u0007.txt';
 
 const makeJob = (t: TestContext): Fixture => {
@@ -39,7 +45,10 @@ const run = (t: TestContext, { path, input, output }: Fixture, id: string) =>
 const top = (terminal: Terminal, words = 'out'): void =>
   terminal.keys(`${process.execPath} ${CLI} top ${words}`, 'Enter');
 
-/** As a shell needs it: echo, a cursor, the screen from before. */
+/**
+ * Asserts that the terminal is restored for the shell: echo is on, the cursor is visible, and the
+ * original screen is back.
+ */
 const isGivenBack = async (terminal: Terminal): Promise<void> => {
   terminal.keys('stty -a | grep -o " icanon\\| echo \\| isig" | tr -d "\\n"; echo .', 'Enter');
   await terminal.until(/isig icanon *echo *\.|icanon.*echo.*\./);

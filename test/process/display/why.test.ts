@@ -1,4 +1,7 @@
-/** `flockstep why` names the cause of each staged situation, and says so when there is none. */
+/**
+ * Sets up various problems and checks that `flockstep why` names the cause of each, or reports that
+ * nothing is wrong.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
@@ -27,7 +30,10 @@ import { skipUnlessLong } from '../../support/long.ts';
 import { Shell } from '../pipeline-helpers.ts';
 import { command } from '../../support/command.ts';
 
-/** The others must not drop a master before `why` has seen it, however slow the machine is. */
+/**
+ * Prevents an unresponsive master from being evicted before `why` has observed it, even on a slow
+ * machine.
+ */
 const NEVER_DROPPED = ['--member-ttl', '600', '--fail-fast'];
 
 const first = ({ causes }: Why): Why['causes'][number] => {
@@ -36,7 +42,7 @@ const first = ({ causes }: Why): Why['causes'][number] => {
   return main;
 };
 
-/** Names below a directory with what changes when they are written. */
+/** Lists the paths below a directory, each with the attributes that a write would change. */
 const stateOf = (root: string): string[] =>
   readdirSync(root, { recursive: true, encoding: 'utf8' }).map((name) => {
     const { mtimeMs, ctimeMs, size, mode } = lstatSync(join(root, name));
@@ -80,7 +86,7 @@ describe('why', { concurrency: 3 }, () => {
     const work = '"$0" "$1"; grep -q "input 5" "$1" && sleep 3600; cat "$1"';
     startJob(t, fixture, { command: ['sh', '-c', work, fixture.quick, '{}'] });
     await waitUntil(() => fixture.executions().length === 8, 'all commands to begin');
-    // No command counts as long before this.
+    // `why` reports a command as long-running only after this time.
     await sleep(10_000);
     const long = await whyOnce(t, dirOf(fixture), 'long-item');
     assert.deepEqual([first(long).cause, first(long).item], ['long-item', '5.txt']);
@@ -176,7 +182,7 @@ describe('why', { concurrency: 3 }, () => {
     const [, victim] = startJob(t, fixture, job);
     await haveBegun(fixture, 2);
     victim?.child.kill('SIGKILL');
-    // No master counts as silent before this.
+    // `why` reports a master as silent only after this time.
     await sleep(8_000);
     const silent = first(await whyOnce(t, dirOf(fixture), 'silent-master'));
     assert.deepEqual([silent.cause, silent.master], ['silent-master', 1]);
@@ -190,7 +196,8 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
   staged('a master that sleeps with a lock', async (t) => {
     const fixture = makeFixture(t, 200);
     const dir = dirOf(fixture);
-    // It holds a lock of the ledger for as long as its transaction takes.
+    // A master holds a ledger lock for the duration of a transaction, so delaying the transaction
+    // keeps the lock held.
     const rules = shim.alone(join(fixture.path, 'rules'), []);
     const job = { command: busy(fixture), environments: [{}, rules], more: NEVER_DROPPED };
     const [, sleeper] = startJob(t, fixture, job);
@@ -212,7 +219,8 @@ describe('under the fault shim', { skip: shimMissing, concurrency: true }, () =>
     const rules = shim.alone(join(fixture.path, 'rules'), []);
     startJob(t, fixture, { command: busy(fixture), environments: [{}, rules] });
     await areBoth(fixture);
-    // Only one call hangs. One in each shard could take all threads, and leave none to write the note.
+    // Hang only one call. A hung call in every shard could occupy all threads, leaving none to
+    // record the hang for `why`.
     shim.alone(join(fixture.path, 'rules'), ['link hang - 1 /ledger/ main.js']);
     await sleep(5_000);
     const hanging = first(await whyOnce(t, dirOf(fixture), 'hanging-call'));

@@ -1,4 +1,4 @@
-/** The benchmarks run and fill their tables. Their figures are nobody's test. */
+/** Checks that the benchmarks run and fill their tables. The measured performance is not tested. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
@@ -37,8 +37,8 @@ test('the short items benchmark fills every table cell or reports what it skippe
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
   }
-  // The figure is the difference between two short runs, and their numbers of ledger files depend on
-  // the load. So it can be below 1, although each item leaves its result.
+  // `files` is derived from the difference between two short runs, whose numbers of ledger files
+  // vary with the load. It can therefore be below 1, even though each item leaves a result.
   assert.deepEqual(
     rows.filter(({ files }) => files !== 0).map(({ runBy }) => runBy),
     ['flockstep, 1 × 2'],
@@ -69,7 +69,8 @@ test('the short slow-server benchmark counts how often each tool waits for the s
   const { rows = [], skipped = [] } = record.server ?? {};
   if (rows.length === 0) return t.skip(skipped.join());
   const [ours, xargs] = [rows[0], rows.at(-1)];
-  // A shell creates and writes its file, and opens the one that it copies.
+  // Under xargs, the shell waits twice, to create and write its output file. In the `from` case, it
+  // also opens the file that it copies.
   assert.deepEqual([xargs?.file.waits, xargs?.from.waits, xargs?.file.blocking], [2, 3, null]);
   for (const { perSecond = 0, waits = 0, blocking } of [
     ours?.file ?? {},
@@ -96,7 +97,7 @@ test(
   },
 );
 
-// This one needs four masters, each on a mount of its own.
+// This benchmark needs four masters, each on a separate mount.
 test(
   'the short busy-workers benchmark reports utilization and pause time',
   { skip: skipUnlessLong },
@@ -114,7 +115,7 @@ test(
   },
 );
 
-// These measure 23 commands, each in a process of its own.
+// These benchmarks measure 23 commands, each in a separate process.
 test(
   'the short large-job benchmarks report CPU time and memory for each command',
   { skip: skipUnlessLong },
@@ -142,7 +143,7 @@ test('the short group benchmark reports the time per operation and the resources
   assert.equal(mpi === null, group?.skipped.length === 1);
   for (const times of [flockstep, bare, mpi ?? bare])
     assert.equal(Object.values(times).filter((ms) => ms > 0).length, 6, JSON.stringify(times));
-  // Ten barriers may take less processor time than one tick of the kernel.
+  // Ten barriers may use less than one kernel tick of CPU time, so zero is valid.
   for (const { barrierProcessorMs, threads, megabytes } of [costs.root, costs.other])
     assert.ok(barrierProcessorMs >= 0 && threads > 1 && megabytes > 0, JSON.stringify(costs));
   assert.ok(Number.isFinite(memory.sender) && Number.isFinite(memory.receiver));
@@ -155,12 +156,13 @@ test('the short renewal benchmark reports the cost of a renewal and the time to 
 
   const { renewal } = JSON.parse(readFileSync(json, 'utf8')) as BenchRecord;
   const { masters, lockAttempts, ...times } = renewal?.rows[0] ?? assert.fail('it has no row');
-  // Each takes its own lock, tries the other's, takes a free one, and takes the other's after its release.
+  // Each master makes four attempts: its own lock, the other master's lock, a free lock, and the
+  // other master's lock again after its release.
   assert.deepEqual([masters, lockAttempts], [2, 8]);
   assert.equal(Object.values(times).filter((ms) => ms > 0).length, 4, JSON.stringify(times));
 });
 
-// This one boots three kernels.
+// This benchmark boots three kernels.
 test(
   'the NFS benchmark counts the requests of each phase on both clients',
   { skip: skipUnlessLong },

@@ -1,4 +1,7 @@
-/** The lines of docs/coming-from.md outside its console blocks, which manual.test.ts runs. */
+/**
+ * Tests the commands in docs/coming-from.md, except for its console blocks, which manual.test.ts
+ * runs.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What the README offers to a reader who wants the coordinator: the demonstration and a program. */
+/**
+ * Tests the README's two introductions to the coordinator: the demonstration and the example
+ * program.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +18,10 @@ const firstBlock = (page: string, language: string): string => {
   return block;
 };
 
-/** Numbers the digests in their order, so that a text still shows which of them are equal. */
+/**
+ * Masks the values that vary between runs. Digests are numbered in order of appearance, so the text
+ * still shows which ones are equal.
+ */
 const withoutChance = (text: string): string => {
   const digests = [...new Set(text.match(/[0-9a-f]{8}…/g))];
   return text

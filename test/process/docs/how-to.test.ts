@@ -1,6 +1,7 @@
 /**
- * Every TypeScript and JavaScript example of the manual compiles, and ends by itself with status 0 as a
- * process of its own. Whether a process ends can depend on a race, so the long form repeats each example.
+ * Checks that every TypeScript and JavaScript example in the manual compiles and, when run as a
+ * process, exits by itself with status 0. A race can keep a process from exiting, so
+ * FLOCKSTEP_TEST_LONG=1 repeats each example.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -14,16 +15,19 @@ import { startProgram } from '../own-process.ts';
 import { repository } from '../targets/support.ts';
 
 interface Example {
-  /** The page and the line at which it begins. */
+  /** The page and line number where the example starts. */
   readonly title: string;
   readonly file: string;
   readonly text: string;
 }
 
 const REPETITIONS = amount('FLOCKSTEP_TEST_EXAMPLES', 1, 20);
-/** These examples would submit to this machine's cluster. job-interface.test.ts runs them on an imitated one. */
+/**
+ * These examples would submit to this machine's cluster. job-interface.test.ts runs them on a fake
+ * cluster instead.
+ */
 const SUBMITTING = /await (submit|openJob)\(/;
-/** A leader runs until it is killed. locks.test.ts runs this example. */
+/** The leader election example runs until it is killed, so locks.test.ts tests it instead. */
 const LEADING = /withLock\('scheduler'/;
 const BLOCK = /^```(ts|typescript|m?js|javascript)\n([\s\S]*?)^```/gm;
 
@@ -45,7 +49,7 @@ const pages = readdirSync(join(repository, 'docs'), { recursive: true, encoding:
 
 /** Returns the directory of the compiled examples. */
 const compile = (context: TestContext, examples: readonly Example[]): string => {
-  // Below the package, so that its own name leads to it.
+  // Compile inside the package directory, so that imports of `flockstep` resolve to this package.
   const scratch = mkdtempSync(join(repository, 'dist/how-to-'));
   context.after(() => rmSync(scratch, { recursive: true, force: true }));
   for (const { file, text } of examples)
@@ -71,7 +75,8 @@ test('every example in the manual compiles and exits on its own', async (context
   const scratch = compile(context, byPage.flat());
   for (let round = 1; round <= REPETITIONS; round += 1)
     for (const examples of byPage.filter(({ length }) => length > 0)) {
-      // The examples of a page share a directory, because one reads the job that another has run.
+      // The examples on a page share a directory, because an example may read a job that an earlier
+      // one created.
       const { path } = makeFixture(context, 0);
       mkdirSync(join(path, 'corpus'));
       writeFileSync(join(path, 'corpus/one'), 'one\n');

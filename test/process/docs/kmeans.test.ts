@@ -1,4 +1,7 @@
-/** docs/how-to/without-mpi.md and its examples, on the installed packages, real launchers and real clients. */
+/**
+ * Tests docs/how-to/without-mpi.md and its examples with the installed packages, real launchers and
+ * real file system clients.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -47,7 +50,7 @@ const lineOfPage = (start: string): string =>
 
 const installLibrary = (): void => {
   const tarball = npm(repository, 'pack', '--ignore-scripts', '--pack-destination', shared);
-  // installed.test.ts shows that npm compiles the addon.
+  // Copy the native addon instead of building it. installed.test.ts checks that npm can compile it.
   projectWith(shared, join(shared, tarball.trim()), (cwd, ...words) =>
     npm(cwd, ...words, '--ignore-scripts'),
   );
@@ -72,7 +75,8 @@ const install = (): void => {
   writePreludes(project);
   writeFileSync(join(project, 'sum.mjs'), blocksOf('js').join(''));
   writeFileSync(join(project, 'sum.py'), blocksOf('python').join(''));
-  // installed.test.ts checks the declarations of the package, which takes most of the time.
+  // Checking the package's type declarations takes most of the compile time. installed.test.ts
+  // covers them, so they are skipped here by default.
   const options = `--noUncheckedIndexedAccess --skipLibCheck ${!isLong}`;
   run(project, 'sh', '-c', `${lineOfPage('npx tsc')} ${options}`);
   run(project, 'sh', '-c', lineOfPage('seq'));
@@ -81,10 +85,13 @@ const install = (): void => {
 const expected = (size: number, left?: number): string =>
   expectedOutput(readFileSync(join(project, 'points.txt'), 'utf8'), size, left);
 
-/** Runs a command in the directory of one test. */
+/** Runs a command in the test's own directory. */
 type Start = (words: readonly string[]) => Promise<Said>;
 
-/** Gives the directory the reader's programs, and returns the prefix that sets the reader's PATH. */
+/**
+ * Links the page's example programs into the directory. Returns an `env` prefix that sets PATH as
+ * it would be for a reader following the page.
+ */
 const readerIn = (directory: string): string[] => {
   for (const name of ['sum.mjs', 'sum.py']) symlinkSync(join(project, name), join(directory, name));
   const path = [join(project, 'venv/bin'), dirname(process.execPath), process.env['PATH']];
@@ -177,7 +184,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       async (context) => {
         const start = await open(context);
         assertEnd(await start(['sh', '-c', lineOfPage(name)]), blocksOf('text')[0] ?? '');
-        // The next test has the other language under this launcher.
+        // The next test covers the other language with this launcher.
         for (const language of LANGUAGES.filter((each) => isLong || each !== afterDeath.language))
           assertEnd(await start([...launch, ...commandOf(project, language)]), expected(MEMBERS));
       },
@@ -217,7 +224,8 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
     },
   );
 
-  // In the short form, the rig has the Python program that resumes.
+  // Python runs here only with FLOCKSTEP_TEST_LONG=1, because test/rig/kmeans.ts already tests
+  // resuming the Python program.
   for (const language of ['TypeScript', ...inLongForm('Python')] as const)
     test(
       `${language}: k-means gives the correct centres while batch jobs join, are cancelled and expire`,

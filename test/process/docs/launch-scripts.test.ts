@@ -1,7 +1,7 @@
 /**
- * The scripts of docs/examples for PBS and ssh, as they stand, with a stand-in for pbsdsh and ssh:
- * neither is here, but what they do to a command line and its environment is known. (Slurm is
- * real: slurm.test.ts.)
+ * Runs the unmodified PBS and ssh scripts from docs/examples. pbsdsh and ssh are not available
+ * here, so stubs reproduce how they pass on a command line and its environment. slurm.test.ts tests
+ * with a real Slurm.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -18,7 +18,9 @@ interface Site {
   readonly root: string;
   readonly bin: string;
   readonly environment: Record<string, string>;
-  /** One line for each execution, after it. */
+  /**
+   * Returns the number of completed executions. Each one appends a line to a file when it finishes.
+   */
   readonly executions: () => number;
 }
 
@@ -27,7 +29,7 @@ const program = (path: string, lines: readonly string[]): string => {
   return path;
 };
 
-/** A directory with a blank in its name: quoting is what these scripts can get wrong. */
+/** Creates a directory with a space in its name, to catch quoting mistakes in the scripts. */
 const setUp = (context: TestContext): Site => {
   const root = join(temporaryDirectory(context), 'a job');
   const bin = join(root, 'bin');
@@ -64,8 +66,9 @@ const onPbs = async (
   const { root, bin, environment } = setUp(context);
   const nodes = join(root, 'nodes');
   writeFileSync(nodes, system.nodes);
-  // A task for each line, or with -u for each host, in the home directory, with PBS' variables and no
-  // PATH of the job. Two tasks of one host have the same PBS_NODENUM.
+  // The pbsdsh stub starts one task per line of the node file, or one per host with -u. Each task
+  // runs in the home directory, with the PBS variables but without the job's PATH. Tasks on the
+  // same host share a PBS_NODENUM.
   program(join(bin, 'pbsdsh'), [
     `[ "$1" != -u ] || { shift; uniq "$PBS_NODEFILE" >"${root}/hosts"; PBS_NODEFILE="${root}/hosts"; }`,
     '[ "$1" = -- ] && shift',
@@ -127,7 +130,7 @@ test('the ssh loop in cluster.md works as written', async (context) => {
   program(join(root, 'solve'), ['exec ./explore.sh "$@"']);
   mkdirSync(join(root, 'corpus'));
   for (let index = 0; index < 3; index++) writeFileSync(join(root, `corpus/${index}`), `${index}`);
-  // A job in the background that would read from the terminal is stopped.
+  // The stub requires -n, because a background ssh is suspended when it reads from the terminal.
   program(join(bin, 'ssh'), ['[ "$1" = -n ] || exit 149', 'shift 2', 'exec sh -c "$*"']);
   const page = readFileSync(join(repository, 'docs/how-to/cluster.md'), 'utf8');
   const loop = /```sh\n(for host in [\s\S]*?)```/.exec(page)?.[1] ?? '';
@@ -208,12 +211,14 @@ test('ssh/start.sh drains the masters on all hosts on SIGTERM, and rerunning it 
       : 0;
   await waitUntil(() => masters('running') === 2, 'both masters to work');
   process.kill(first.pid, 'SIGTERM');
-  // One that has no command under way is through at once.
+  // A master with no running command finishes draining immediately, so wait until neither is in the
+  // `running` state.
   await waitUntil(() => masters('running') === 0, 'both masters to drain');
   rmSync(wait);
   const stopped = await first.ended;
   assert.equal(stopped.status, 75, stopped.stderr);
-  // Whoever of them is through first leaves; the root at the end reports, and nobody else.
+  // The first master to finish draining leaves. Only the master that is root at the end prints the
+  // summary.
   assert.equal(stopped.stderr.match(/^flockstep: .*exit 75\)$/gm)?.length, 1, stopped.stderr);
   assert.ok(site.executions() < ITEMS);
   const second = await onHosts(context, site).ended;

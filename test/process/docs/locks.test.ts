@@ -1,4 +1,4 @@
-/** The programs of docs/how-to/locks.md, and Python's locks, with real processes. */
+/** Tests the programs in docs/how-to/locks.md and the Python lock API with real processes. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';

@@ -1,4 +1,4 @@
-/** The commands of the how-to and reference pages, run as they stand there. */
+/** Runs the commands in the how-to and reference pages exactly as written. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -18,7 +18,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 import { missingCloudpickle, PACKAGE_PATH, PYTHON } from '../../support/python.ts';
 
-/** A directory with what the pages tell the reader to install or copy. */
+/** Creates a directory with the files that the pages ask the reader to install or copy. */
 const fixtures = (context: TestContext): string => {
   const place = temporaryDirectory(context);
   mkdirSync(join(place, 'bin'));
@@ -26,7 +26,9 @@ const fixtures = (context: TestContext): string => {
   return place;
 };
 
-/** Python prefers the package to the single file beside it. */
+/**
+ * Adds the `flockstep` package, which Python imports in preference to the adjacent flockstep.py.
+ */
 const withPackage = (place: string): string => {
   symlinkSync(join(PACKAGE_PATH, 'flockstep'), join(place, 'flockstep'));
   writeFileSync(join(place, 'bin/python3'), `#!/bin/sh\nexec '${PYTHON}' "$@"\n`, { mode: 0o755 });
@@ -61,7 +63,10 @@ for (const page of pages) {
   });
 }
 
-/** Runs what it is given as a job that has this many seconds, again when it asks for that. */
+/**
+ * An sbatch stub that runs the --wrap command as a batch job with a 22-second time limit, and runs
+ * it again whenever it requeues itself.
+ */
 const SBATCH = `#!/bin/bash
 for word; do case $word in --wrap=*) text=\${word#--wrap=};; esac; done
 export SLURM_JOB_ID=7

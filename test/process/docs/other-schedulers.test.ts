@@ -1,4 +1,7 @@
-/** The recipes of docs/how-to/other-schedulers.md: the container's in namespaces, and HTCondor's. */
+/**
+ * Tests the container and HTCondor recipes in docs/how-to/other-schedulers.md. Linux namespaces
+ * stand in for the container.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import {
@@ -28,7 +31,10 @@ const page = readFileSync(join(repository, 'docs/how-to/other-schedulers.md'), '
 const recipe = (language: string): string =>
   new RegExp(`^\`\`\`${language}\n([^]*?)^\`\`\``, 'm').exec(page)?.[1] ?? assert.fail(language);
 
-/** Leaves an orphan and waits until that is reaped. Then it works until TERM, or until `go` exists. */
+/**
+ * This script creates an orphan process and waits until it is reaped. It then runs until it
+ * receives SIGTERM or the file `go` exists.
+ */
 const SOLVE = `#!/bin/sh
 orphan=$(sleep 0.1 >/dev/null & echo $!)
 while kill -0 $orphan 2>/dev/null; do sleep 0.1; done
@@ -52,7 +58,10 @@ const jobIn = (context: TestContext, items: number) => {
   };
 };
 
-/** All processes in the namespaces end with `unshare`. Their network has only loopback. */
+/**
+ * Runs a script in new namespaces with a loopback-only network. All processes in them are killed
+ * when `unshare` exits.
+ */
 const inNamespaces = (cwd: string, lines: string, words: readonly string[] = []): Running => {
   const own = ['--pid', '--fork', '--kill-child', '--mount-proc', '--net', '--uts'];
   const env = { ...cleanEnvironment, PATH: `${cwd}/flockstep/bin:${process.env['PATH']}` };
@@ -102,7 +111,10 @@ test(
   },
 );
 
-/** A pool of one user, with processors that this machine need not have. */
+/**
+ * Returns the configuration of a single-user HTCondor pool. It may declare more CPUs than this
+ * machine has.
+ */
 const poolIn = (directory: string): string => `
 LOCAL_DIR = ${directory}
 LOG = $(LOCAL_DIR)

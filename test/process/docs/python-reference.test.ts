@@ -1,4 +1,7 @@
-/** The examples of the Python package's reference work, and its generator notices a missing text. */
+/**
+ * Checks that the examples in the Python reference work, and that the reference generator detects
+ * missing documentation.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -15,7 +18,7 @@ const skip = missingCloudpickle;
 test('the examples in api-python.md print the documented output', { skip }, (context) => {
   const cwd = temporaryDirectory(context);
   const page = readFileSync(join(repository, 'docs/reference/api-python.md'), 'utf8');
-  // doctest would take the end of a code block for expected output.
+  // Remove the code fences, which doctest would treat as expected output.
   writeFileSync(join(cwd, 'page.txt'), page.replaceAll('```', ''));
   const command = join(cwd, 'command');
   writeFileSync(command, `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`, { mode: 0o755 });

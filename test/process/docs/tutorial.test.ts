@@ -1,4 +1,4 @@
-/** The first pages of the manual, typed into a terminal as a newcomer types them. */
+/** Runs the commands in the manual's introductory pages in a terminal, as a new user would. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { differencesOf, runConsolePage } from '../../support/console-page.ts';

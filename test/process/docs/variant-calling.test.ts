@@ -1,6 +1,7 @@
 /**
- * The pipeline of docs/examples/variants with the real tools, as an ordinary user, on simulated reads.
- * After each change its variants must equal those of a plain script, which shares no file with it.
+ * Runs the pipeline in docs/examples/variants on simulated sequencing reads, with the real tools
+ * and as an unprivileged user. After each change, the pipeline must find the same variants as a
+ * plain script that uses none of its intermediate files.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -89,7 +90,10 @@ const LOSE_FILE = `
   flockstep results aligned --current --export bams
   rm -f aligned/files/*/$(sha256sum <bams/ann/sorted.bam | cut -c -64)`;
 
-/** The short form makes the changes to the samples before one run. */
+/**
+ * Changes the project and compares the pipeline with the plain script. Unless
+ * FLOCKSTEP_TEST_LONG=1, all changes to the samples are checked in a single run.
+ */
 const followChanges = async (shell: Shell, steps: string): Promise<void> => {
   const project = new Project(shell);
   const compare = async (aligned: readonly string[]): Promise<void> => {

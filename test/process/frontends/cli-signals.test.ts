@@ -1,4 +1,4 @@
-/** How `run` ends when it gets a signal, or when its processes are killed. */
+/** Tests how `run` exits when it receives a signal or its processes are killed. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,8 @@ test('a signal to the whole process group counts as one request: the run drains 
   const fixture = makeFixture(t, 12);
   const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
   const run = [...words, '--workers', '1', '--json', '--', fixture.patient, '{}'];
-  // The time limit may be another one when the job is resumed, or none.
+  // Only the first run has --timeout, because a job may be resumed with a different timeout or
+  // none.
   const running = flockstep(t, [...words, '--timeout', '90', ...run.slice(words.length)]);
   await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');
   await untilListed(fixture.output);
@@ -34,7 +35,10 @@ test('a signal to the whole process group counts as one request: the run drains 
   assert.equal(whole.attempts, 12 - report.published);
 });
 
-/** Sends the process a signal as soon as it listens for it: while all of its modules are still to be loaded. */
+/**
+ * A preload script that signals the process as soon as it installs its signal handlers, before it
+ * has loaded its other modules.
+ */
 const FIRST_MOMENT = `const on = process.on.bind(process); process.on = (name, ...rest) => {
   on(name, ...rest);
   if (name === 'SIGHUP' && !process.sent) {
@@ -55,7 +59,8 @@ test('a run that is signalled during startup exits with 75 and explains how to r
     const environment = { NODE_OPTIONS: preload, SIGNAL: signal };
     return flockstep(t, runOf(signal, signal === 'SIGTERM' ? '2' : '1'), { environment });
   });
-  // To the whole group, as from a terminal, while the processes that probe, or the masters, load.
+  // Signal the whole process group, as a terminal does, while the probe processes or the masters
+  // are still loading.
   for (const [masters, signal] of [
     ['1', 'SIGINT'],
     ['2', 'SIGINT'],
@@ -102,13 +107,15 @@ test('a second SIGINT kills the running commands and exits with 75 @gate', async
 
 describe('killed processes', { concurrency: 3 }, () => {
   test('when one master is killed, the run reports it and the other master completes the job', async (t) => {
-    // The other one in the long form, and in test/process/coordinator/views.test.ts.
+    // Rank 0 is killed only with FLOCKSTEP_TEST_LONG=1. test/process/coordinator/views.test.ts also
+    // covers that case.
     for (const rank of isLong ? [1, 0] : [1]) {
       const fixture = makeFixture(t, 6);
       const words = ['run', '--input', fixture.input, '--output', fixture.output, '--masters', '2'];
       const running = flockstep(t, [
         ...words,
-        // Its process is gone from this host, so nobody waits for the TTL (P-172).
+        // The survivor can see that the killed process is gone from this host, so it does not wait
+        // for the TTL (P-172).
         ...['--workers', '1', '--member-ttl', '3600', '--json', '--', fixture.patient],
       ]);
       await waitUntil(() => fixture.executions().length >= 2, 'two commands to begin');

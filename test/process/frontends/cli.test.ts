@@ -1,4 +1,4 @@
-/** The command line as people and scripts meet it: words, streams and exit statuses. */
+/** Tests the CLI as users and scripts see it: messages, output streams and exit statuses. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

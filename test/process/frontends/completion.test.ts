@@ -1,4 +1,4 @@
-/** Completion in real shells: what each makes of the beginning of a command line. */
+/** Tests how real shells complete partial flockstep command lines. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import { COMPLETIONS } from '../../../src/frontends/cli/help/completion-scripts.
 import { temporaryDirectory } from '../../support/fs.ts';
 import { tagIf } from '../../support/tags.ts';
 
-/** What each line is completed to. */
+/** Pairs of a partial command line and its expected completion. */
 const LINES: readonly (readonly [string, string])[] = [
   ['flockstep ru', 'flockstep run'],
   ['flockstep run --carrier fre', 'flockstep run --carrier fresh-name'],
@@ -37,7 +37,7 @@ while read line
   echo (string replace -r ' [^ ]*$' '' -- $line) $found
 end <$argv[1]/lines`;
 
-/** Types each line and the key for completion into a shell on a terminal of its own. */
+/** Types each line, followed by Tab, into a zsh on its own pseudo-terminal. */
 const ZSH = `zmodload zsh/zpty
 zpty typed "zsh -f -i"
 zpty -w typed "cd $1; autoload -Uz compinit; compinit -u -d $1/dump; source $1/script"

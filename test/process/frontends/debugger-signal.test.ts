@@ -1,6 +1,7 @@
 /**
- * SIGUSR1 opens no debugger in any process of flockstep. Everything runs in a network namespace of its
- * own, so that a debugger which does open is reachable by nobody, and is the only listener there.
+ * Checks that SIGUSR1 does not open Node's debugger in any flockstep process. The tests run in a
+ * separate network namespace, so if a debugger does open, it is unreachable from outside and is the
+ * only listener there.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -26,7 +27,10 @@ const OPENED_MS = 500;
 
 interface Started {
   readonly pid: number;
-  /** Standard output and error together. Rejects if a signal has ended it. */
+  /**
+   * Resolves to the combined standard output and error. Rejects if the process was killed by a
+   * signal.
+   */
   readonly ended: Promise<string>;
 }
 
@@ -62,7 +66,10 @@ const listenersOf = (pid: number): string[] =>
 
 const commandLineOf = (pid: number): string => procFile(pid, 'cmdline');
 
-/** What the processes have noted since the last call, each kind once. */
+/**
+ * Returns the distinct lines that early-signal.ts has logged since the last call. Each names a
+ * process and states whether its debugger opened.
+ */
 const takeEarly = ({ path }: Fixture): string[] => {
   const log = join(path, 'early-signal.log');
   const lines = readFileSync(log, 'utf8').trim().split('\n');
@@ -183,7 +190,7 @@ test('a command starts with no signal blocked or ignored', { skip }, async (cont
   const command = ['grep', '-h', '^Sig[BI]', '/proc/self/status', '{}'];
   const said = await startNode(context, makeFixture(context, 1), [main, ...words, ...command])
     .ended;
-  // The C library keeps signals 32 and 33 for itself.
+  // The C library reserves signals 32 and 33.
   assert.match(said, /^SigBlk:\t0+\nSigIgn:\t0+(180000000)?$/m);
 });
 
@@ -193,6 +200,7 @@ test('Node processes are spawned only by the helpers that disable the SIGUSR1 de
     // This file only prints the path in a message.
     .filter((path) => path !== 'src/frontends/cli/require-node.ts')
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
-  // A batch script starts main.js, which protects itself as it does for a user.
+  // Batch scripts start main.js, which disables the debugger itself, as it does when a user starts
+  // it.
   assert.deepEqual(starters, ['src/host/process/child.ts', 'src/host/process/spawn-self.ts']);
 });

@@ -1,4 +1,4 @@
-/** What flockstep says about the mistakes of a first day. */
+/** Tests flockstep's messages for common beginner mistakes. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

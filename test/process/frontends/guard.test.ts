@@ -1,4 +1,7 @@
-/** The guard with real calls and a short deadline. fault/hung-calls runs the whole programs. */
+/**
+ * Tests the guard, which kills the process when a file operation hangs, with real operations and a
+ * short deadline. fault/hung-calls tests it in the complete programs.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +14,9 @@ import { temporaryDirectory } from '../../support/fs.ts';
 
 const source = resolve(import.meta.dirname, '../../../src');
 
-/** Opening `job/fifo` or `input/fifo` never returns, because nobody writes there. */
+/**
+ * Creates `job/fifo` and `input/fifo`. They have no writer, so opening either one blocks forever.
+ */
 const directories = (t: TestContext): string => {
   const cwd = temporaryDirectory(t);
   for (const name of ['job', 'input']) {

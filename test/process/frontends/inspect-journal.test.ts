@@ -1,4 +1,7 @@
-/** `flockstep inspect` on what replier and requester remember of calls. */
+/**
+ * Tests `flockstep inspect` on call journals, the files in which callers and callees record the
+ * state of their calls.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

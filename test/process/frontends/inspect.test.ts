@@ -1,4 +1,7 @@
-/** `flockstep inspect`: every kind of record in words, and every kind of damage in one line. */
+/**
+ * Tests that `flockstep inspect` describes every kind of record, and reports every kind of damage
+ * in one line.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {
@@ -247,7 +250,8 @@ describe('files that inspect cannot interpret', () => {
     ['array', '[1,2]\n', 69],
     ['text', 'hello\u001b[31m\n', 69],
     ['view', '{"schema":"flockstep-view-v1"', 1],
-    // As `run` judges it, which takes one text only.
+    // Like `run`, `inspect` accepts only the canonical text of a record, so a duplicate key or a
+    // missing newline is an error.
     ['twice', call.replace('{', '{"schema":"flockstep-call-v1",'), 1],
     ['mark', `{"schema":"x",${mark.slice(1)}`, 69],
     ['mark2', `{"schema":"flockstep-directory-v1",${mark.slice(1)}`, 1],

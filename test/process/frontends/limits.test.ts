@@ -1,4 +1,4 @@
-/** Limits of the shell that are too low are named before anything is begun. */
+/** Tests that insufficient `ulimit` settings are reported before any work starts. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync } from 'node:fs';
@@ -36,7 +36,10 @@ test('the required file and process limits grow with the number of masters and w
 });
 
 const isRoot = process.getuid?.() === 0;
-/** Root has no limit of processes, and those that other tests run as `nobody` would count for it. */
+/**
+ * Use a dedicated user ID. The root user has no process limit, and `nobody` would share its limit
+ * with the processes of other tests.
+ */
 const AS_OTHER_USER = 'setpriv --reuid=61234 --regid=61234 --clear-groups';
 
 for (const [limit, named, who] of [

@@ -1,4 +1,4 @@
-/** No command accepts an option and then ignores it without a word. */
+/** Checks that no command accepts an option and then silently ignores it. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,10 +14,16 @@ import { flockstep, makeFixture, waitUntil, type Ended } from '../cli-helpers.ts
 const RECORDER = resolve(import.meta.dirname, '../../support/flags-read.js');
 
 const JOB = '--input in --output out -- true {} {out}';
-/** The options of exploration are read only if one of them is given. */
+/**
+ * The exploration options are read only if at least one is given, so the first command line
+ * includes --keep.
+ */
 const OF_JOBS = [`--dry-run --keep new ${JOB}`, JOB];
 
-/** Command lines that together reach every use of a flag. `out` has a finished job of `run`. */
+/**
+ * Command lines that together exercise every use of a flag. `out` contains a job that `run` has
+ * finished.
+ */
 const LINES: Readonly<Record<string, readonly string[]>> = {
   run: [...OF_JOBS, `--notify true ${JOB}`],
   explore: ['--input in --output explored --notify true -- true {} {out}'],
@@ -40,12 +46,12 @@ const LINES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * `top` needs the key only for the requests that keys on a terminal send. `--steal` is ignored with a
- * warning.
+ * Flags that are expected to stay unread. `top` needs `--cluster-key` only when a key press sends a
+ * request. `--steal` is ignored with a warning.
  */
 const UNREAD = { run: ['steal'], explore: ['steal'], master: ['steal'], top: ['cluster-key'] };
 
-/** The batch script of `submit` hands these to its masters. */
+/** `submit` need not read these flags, because its batch script passes them to the masters. */
 const OF_MASTERS = COMMANDS.find(({ name }) => name === 'master')?.flags ?? [];
 
 const linesOf = (name: string): string[] =>
@@ -63,7 +69,7 @@ const flagsRead = async (t: TestContext, cwd: string, lines: string[]) => {
 
 test('each command reads every flag that it accepts', async (t) => {
   const { path: cwd } = makeFixture(t, 1);
-  // An agent takes over the streams of its process.
+  // `agent` takes over the standard streams of its process, so it runs separately.
   const others = COMMANDS.flatMap(({ name }) => (name === 'agent' ? [] : linesOf(name)));
   const byLine = {
     ...(await flagsRead(t, cwd, others)),

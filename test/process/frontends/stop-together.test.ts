@@ -1,4 +1,4 @@
-/** Many array elements that are asked to stop at once. */
+/** Tests stopping several masters simultaneously, as happens to the elements of a job array. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
@@ -12,7 +12,8 @@ test('masters that are stopped together each print a short summary and exit with
       ...['master', '--join', '--create', '--input', fixture.input, '--output', fixture.output],
       ...['--workers', '1', '--progress', 'none', ...more, '--', fixture.patient, '{}'],
     ]);
-  // One of them is asked for JSON, which says the same status; another one ends as it always did.
+  // The first master runs without --stopped-ok, so it exits with status 75. The second prints JSON,
+  // which must match its exit status.
   const masters = Array.from({ length: MASTERS }, (_, index) =>
     master(...(index === 0 ? [] : ['--stopped-ok']), ...(index === 1 ? ['--json'] : [])),
   );

@@ -1,4 +1,7 @@
-/** What `submit` asks for its items, and what it says of batch jobs that do not start. Slurm is imitated. */
+/**
+ * Tests which resources `submit` requests for its items, and how batch jobs that do not start are
+ * reported. Uses a fake Slurm.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,9 +14,9 @@ const COLUMNS = '--cpus-per-item {cpus} --memory-per-item {memory} --gpus-per-it
 
 interface Fixture {
   readonly root: string;
-  /** Returns all that the lines have printed. */
+  /** Runs a shell script and returns all of its output. */
   readonly run: (lines: string, status?: number) => string;
-  /** The same for one `flockstep` command, inside this process. */
+  /** Like `run`, but executes a single `flockstep` command in this process. */
   readonly call: (line: string, status?: number) => Promise<string>;
 }
 

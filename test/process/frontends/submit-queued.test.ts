@@ -1,6 +1,6 @@
 /**
- * A job between `submit` and its first master, on an imitated Slurm: the stored lists, and what the
- * other commands say and do.
+ * Tests a job that has been submitted to a fake Slurm but has no master yet: its stored input
+ * lists, and the behaviour of the other commands.
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -15,9 +15,9 @@ import { printed, setUp as setUpFixture } from '../submit-fixture.ts';
 
 interface Fixture {
   readonly root: string;
-  /** Returns standard output, and standard error after it. */
+  /** Runs a shell script and returns its standard output followed by its standard error. */
   readonly run: (lines: string, status?: number) => string;
-  /** The same for one `flockstep` command, inside this process. */
+  /** Like `run`, but executes a single `flockstep` command in this process. */
   readonly call: (line: string, status?: number) => Promise<string>;
   /** The words that commands have written to `ran`, sorted. */
   readonly ran: () => string;

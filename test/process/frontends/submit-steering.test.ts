@@ -1,4 +1,7 @@
-/** The queue follows what the user does after `submit`. Slurm is imitated. */
+/**
+ * Tests that the queued batch jobs are updated to match the user's commands after `submit`. Uses a
+ * fake Slurm.
+ */
 import assert from 'node:assert/strict';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +18,7 @@ const lineOf = (options: string, values = 'a'): string =>
 const queued = ({ lines }: SubmitFixture): string[] =>
   lines('queue').map((line) => line.split('|')[0] ?? '');
 
-/** Puts lines before one of the imitated programs. */
+/** Wraps a fake Slurm program in a script that runs `lines` first. */
 const wrap = ({ root, run }: SubmitFixture, program: string, lines: string): void => {
   run(`mv bin/${program} bin/${program}.real`);
   const text = `#!/bin/bash\n${lines}\nexec ${program}.real "$@"\n`;
@@ -45,7 +48,8 @@ test('submit warns about a batch job left from a deleted output directory, and t
 test('a master whose directory is replaced while it runs leaves the new submission alone', async (context) => {
   const { run, call, lines } = setUp(context);
   await call(`flockstep submit -- sh -c 'touch up; until [ -e go ]; do sleep 0.1; done' ::: old`);
-  // This squeue does not know names, so the new batch job is hidden from the old master.
+  // The fake squeue does not filter by job name, so empty the queue to hide the new batch job from
+  // the old master.
   run(`begin 1 & until [ -e up ]; do sleep 0.1; done
     rm -r flockstep-out; ${lineOf('')}; : >queue; touch go; wait`);
   assert.deepEqual(lines('queue'), [], 'it is not requeued');
@@ -130,7 +134,7 @@ test('pause releases all nodes without using up --max-replacements, and resume r
   await call(
     `flockstep submit --nodes 2 --workers 1 --leave-idle 1 --max-replacements 0 -- ${work} ::: a b`,
   );
-  // The imitated queue does not list a batch job that runs.
+  // `begin` removes the running batch job from the fake queue.
   run(`begin 1 & until [ -s ran ]; do sleep 0.05; done; wait $!`);
   assert.deepEqual([queued(fixture), lines('submitted').length], [[], 2]);
   assert.match((await call('flockstep status')).stdout, /`flockstep resume` asks for them again/);
@@ -138,7 +142,7 @@ test('pause releases all nodes without using up --max-replacements, and resume r
     run('flockstep why; :').stdout,
     /the same\s(line|command)|Repeat\sthe\ssubmit/,
   );
-  // `wait` shows a status only if it has found that the job goes on.
+  // `waitForJob` calls `onStatus` only after determining that the job has not ended.
   const shown = new AbortController();
   const waiter = { onStatus: () => shown.abort(), signal: shown.signal };
   await assert.rejects(waitForJob(join(fixture.root, 'flockstep-out/.flockstep'), waiter), {
@@ -308,7 +312,8 @@ test('a submission restarted by add grows to --nodes as items accumulate, and gc
   run('begin 1');
   await call('flockstep add ::: b');
   assert.doesNotMatch((await call('flockstep gc --retire --unfinished')).stdout, /submission/);
-  // The imitated queue must list the batch job, or add would ask for another node itself.
+  // Start the batch job without `begin`, so that it stays in the fake queue. Otherwise `add` would
+  // request another node itself.
   run(`script=$(sed -n 3p submitted); SLURM_JOB_ID=3 bash $script &
     until [ -e up ]; do sleep 0.2; done; flockstep add ::: c d; wait $!`);
   assert.equal(lines('submitted').length, 4);
@@ -318,7 +323,7 @@ test('a cancelled master that is waiting for Slurm does not invalidate the batch
   const fixture = setUp(context);
   const { run, call, lines } = fixture;
   const again = `rm -r flockstep-out; ${lineOf('')} 2>/dev/null`;
-  // `submit` asks too, but with --all.
+  // `submit` also calls scontrol, but with --all. The wrapper ignores those calls.
   wrap(
     fixture,
     'scontrol',

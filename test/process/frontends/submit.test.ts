@@ -1,6 +1,6 @@
 /**
- * `submit` and `wait` against an imitated Slurm, whose queue is a file and whose jobs start when the
- * test says so. The real one is in scenarios-slurm.test.ts and slurm-events.test.ts.
+ * Tests `submit` and `wait` against a fake Slurm, whose queue is a file and whose jobs are started
+ * by the test. scenarios-slurm.test.ts and slurm-events.test.ts use a real Slurm.
  */
 import assert from 'node:assert/strict';
 import { existsSync, utimesSync, writeFileSync } from 'node:fs';
@@ -50,7 +50,8 @@ test('repeating submit requests only the missing nodes, and wait returns when th
   golden(context, run(line.replace('y', 'z'), 69).stderr);
   assert.equal(lines('queue').length, 3);
   const asked = lines('asked').length;
-  // Readers share only a recent answer, so it must not age while a slow machine runs them.
+  // Commands reuse the cached queue listing only while it is recent. Keep touching it so that it
+  // cannot expire on a slow machine.
   const answer = join(root, 'flockstep-out/.flockstep/submissions/1/queue.json');
   const renewal = setInterval(() => {
     if (existsSync(answer)) utimesSync(answer, new Date(), new Date());
@@ -58,7 +59,7 @@ test('repeating submit requests only the missing nodes, and wait returns when th
   for (const command of ['status', 'why']) {
     const { stdout } = await call(`flockstep ${command}`);
     assert.match(stdout, /\b0 running, 3 queued\b/);
-    // The length of a measured time decides where its line is broken.
+    // Cut off the measured time, because its number of digits affects line wrapping.
     golden(context, maskRun(stdout.replace(/; file system read[^]*/, '')));
   }
   assert.match(
@@ -130,7 +131,8 @@ test("--max-time covers all allocations together, and each allocation's own time
   await call(
     `flockstep submit --nodes 2 --workers 1 --max-time 1h --input in -- sh -c '${script}' {}`,
   );
-  // The time counts from the first view, which a master with seconds left may never found.
+  // --max-time counts from the first view. Create that view now, because the next master has only
+  // seconds left and may never create one.
   run('echo $$ >pid; exec begin 1', 75);
   const squeue = '#!/bin/sh\ncase $* in *%L) echo 1 RUNNING 0:04;; *) cat queue;; esac\n';
   writeFileSync(join(root, 'bin/squeue'), squeue);
@@ -150,7 +152,8 @@ test(
   { skip: missingPrograms({ 'afl-clang-fast': 'afl++', clang: 'clang' }) },
   async (context) => {
     const { root, run, call, lines } = setUp(context);
-    // A new instance ends its allocation, and a resumed one stops the campaign.
+    // This afl-fuzz stub ends the allocation when started as a new instance, and stops the campaign
+    // when resumed.
     const fuzzer = `#!/bin/sh
       cd "$4/../.." || exit
       echo "$5 $6" >>ran; mkdir -p "$4/$6/queue"; echo x >"$4/$6/queue/id:000000"
@@ -200,7 +203,7 @@ test('when the work is done, the batch job of a dead node is cancelled too @gate
   assert.deepEqual(lines('queue'), []);
 });
 
-/** With this before `begin`, every file system appears as Lustre with local locks. */
+/** Prefix `begin` with this to make every file system appear to be Lustre with local locks. */
 const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, '../targets/localflock.js')}`;
 
 test('a node with host-local locks is rejected and reported, and the other nodes run the job', async (context) => {
@@ -274,7 +277,8 @@ test('an item that fits no host neither keeps an idle node allocated nor causes 
   run(`printf 'name,cpus\\nlong,1\\nhuge,4000\\n' >runs.csv`);
   await call(`flockstep submit --nodes 2 --leave-idle 1 --output out --max-attempts 1 \
       --table runs.csv --cpus-per-item {cpus} -- sh -c '${script}'`);
-  // Root recalls a node at most four times --leave-idle after it was given back.
+  // If root requests a released node again, it does so within four times --leave-idle, so 5 seconds
+  // is long enough to wait.
   run(`begin 1 & until [ -s ran ]; do sleep 0.2; done
     begin 2; idle=$?; sleep 5; touch left; wait; exit $idle`);
   assert.equal(lines('submitted').length, 2);
@@ -315,11 +319,12 @@ test('a stop that is in progress does not cancel a newer submission', async (con
   const { root, run, call, lines } = setUp(context);
   const line = `flockstep submit -- sh -c 'echo {} >>ran' ::: a`;
   await call(line);
-  // The stop's own call of scancel is the moment between its two cancellations.
+  // `stop` cancels batch jobs twice. Submit from inside its scancel call, which falls between the
+  // two cancellations.
   const scancel = `#!/bin/sh\n: >queue; mv bin/scancel.real bin/scancel; ${line}\n`;
   writeFileSync(join(root, 'bin/scancel.first'), scancel, { mode: 0o755 });
   run('mv bin/scancel bin/scancel.real; mv bin/scancel.first bin/scancel');
-  // Like the real one, this squeue lists only the batch jobs of one name.
+  // Like the real squeue, this stub lists only the batch jobs with the requested name.
   const squeue = `#!/bin/sh\n[ -e name ] || echo "$*" >name; [ "$*" = "$(cat name)" ] && sed '/^2|/d' queue || cat queue\n`;
   writeFileSync(join(root, 'bin/squeue'), squeue);
   await call('flockstep stop --now');

@@ -1,4 +1,7 @@
-/** Output that cannot be written, or only in part, ends every command with one line and a non-zero status. */
+/**
+ * Tests that every command fails with a one-line error and a non-zero status if its output cannot
+ * be written in full.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import {
@@ -23,7 +26,7 @@ import { flockstep, makeFixture, reportIn, type Ended, type Fixture } from '../c
 import { inLongForm, isLong } from '../../support/long.ts';
 import { removeTree } from '../../support/remove-tree.ts';
 
-/** Far above the size of any file of a small job. */
+/** A file size limit far above the size of any file in a small job. */
 const LIMIT_KIB = 16 * 1024;
 const LIMIT_BYTES = LIMIT_KIB * 1024;
 const LIMITED = `ulimit -f ${LIMIT_KIB}`;
@@ -32,7 +35,10 @@ const TO_FULL_DEVICE = 'exec >/dev/full';
 const ECHO = ['--quiet', '--', 'echo', '{}', ':::', 'a', 'b'];
 const ALONE = ['--size', '1', '--rank', '0'];
 
-/** By command, words that make it print. They run beside the finished jobs `out` and `explored`. */
+/**
+ * For each command, arguments that make it print something. The working directory contains the
+ * finished jobs `out` and `explored`.
+ */
 const PRINTING: Readonly<Record<string, readonly string[]>> = {
   run: ['--output', 'new-run', '--print', ...ECHO],
   master: ['--output', 'new-master', ...ALONE, '--print', ...ECHO],
@@ -89,7 +95,10 @@ const otherLines = [
 
 const allLines = [...jsonLines, ...plainLines, ...otherLines];
 
-/** These run a job, a proof or a measurement before they print, so the short form tries one line of each. */
+/**
+ * These commands run a job, proof or measurement before printing, so their JSON variants are tested
+ * only with FLOCKSTEP_TEST_LONG=1.
+ */
 const COSTLY = new Set(['master', 'explore', 'qualify', 'doctor', 'why']);
 const shortLines = [
   ...jsonLines.filter(([name = '']) => !COSTLY.has(name)),
@@ -102,7 +111,7 @@ const finish = async (cwd: string, words: readonly string[]): Promise<void> => {
   assert.equal(run.status, 0, run.stderr);
 };
 
-/** Holds the finished jobs, of which each test gets a copy. */
+/** A directory with the finished jobs. Each test gets its own copy. */
 const template = mkdtempSync(join(tmpdir(), 'flockstep-unwritable-'));
 after(() => removeTree(template));
 beforeAll(async () => {
@@ -140,7 +149,10 @@ const assertOneLine = ({ status, stderr }: Ended, exitCode: number, cause: strin
   assert.equal(status, exitCode);
 };
 
-/** Standard input stays open, so that `agent` has to end because its answer cannot be written. */
+/**
+ * Runs a command with standard input left open, so that `agent` can exit only because of the failed
+ * write.
+ */
 const runPrinting = (
   t: TestContext,
   words: readonly string[],
@@ -155,7 +167,7 @@ const runPrinting = (
   return ended;
 };
 
-/** `agent` always uses the streams of its process. */
+/** `agent` needs a separate process, because it always uses the real standard streams. */
 const needsProcess = (words: readonly string[]): boolean => words[0] === 'agent';
 
 /** Runs a command inside this process, with /dev/full as the descriptor of its standard output. */
@@ -180,11 +192,14 @@ const printToFullDevice = async (words: readonly string[], cwd: string): Promise
   }
 };
 
-/** 75 of a steering command would say that its request was not stored. */
+/**
+ * Returns the expected exit status. Commands that store a request exit with 1, because 75 would
+ * mean that the request was not stored.
+ */
 const statusOf = ([command = '']: readonly string[]): number =>
   ['stop', 'pause', 'resume', 'cancel', 'add'].includes(command) ? 1 : 75;
 
-/** `qualify` describes its verdict on standard error in any case. */
+/** Strips the proof's outcome, which `qualify` always prints to standard error. */
 const withoutVerdict = (words: readonly string[], ended: Ended): Ended =>
   words[0] === 'qualify'
     ? { ...ended, stderr: ended.stderr.slice(ended.stderr.search(/^flockstep: write/m)) }
@@ -211,7 +226,8 @@ test('every command fails when its standard output is a full device', async (t) 
 
 test('a command fails when its standard output is truncated by a short write', async (t) => {
   const fixture = fixtureWithJobs(t);
-  // The test above shows that the other commands write through the same stream as these.
+  // A sample suffices, because the previous test shows that all commands write through the same
+  // stream.
   const sample = plainLines.filter(([name = '']) => ['run', 'agent', 'results'].includes(name));
   for (const words of isLong ? allLines : sample)
     await t.test(words.join(' '), { timeout: 60_000 }, async (each) => {
@@ -235,7 +251,8 @@ test('neither a closed output pipe nor an unwritable notice on stderr makes a co
     child.stdout?.destroy();
     assert.deepEqual(await ended, { status: 0, stdout: '', stderr: '' });
   }
-  // The next run reports no gap in the output, but only what it has not executed itself.
+  // The next run must not report a gap in the output. It reports only the items that it omitted
+  // because they were already done.
   assert.match(
     (await inProcess(printing, { cwd: path })).stderr,
     /^[^\n]*omitted 2 of 2 items[^\n]*\n$/,

@@ -11,14 +11,15 @@ test('wait keeps waiting for a silent master whose TTL has not expired', async (
   await job.untilBegun(1);
   master.child.kill('SIGSTOP');
 
-  // The follower is asked again after each judgement that has not ended the wait.
+  // `waitForJob` calls `askAgain` each time it checks whether the job has ended and decides to keep
+  // waiting.
   const enough = new AbortController();
   let judgements = 0;
   t.mock.method(StatusFollower.prototype, 'askAgain', () => {
     judgements += 1;
     if (judgements === 2) enough.abort();
   });
-  // The job may seem to run again for some seconds, and then the judging begins anew.
+  // The job may appear to be running again for a few seconds, which restarts the checks.
   const onStatus = (): void => {
     judgements = 0;
   };

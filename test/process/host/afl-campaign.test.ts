@@ -1,6 +1,7 @@
 /**
- * `--afl-sync` and `--fuzzers` with real masters. The first test runs the real `afl-fuzz` on the
- * hybrid example; those of supervision run a script in its place, because a fuzzer takes a processor.
+ * Tests `--afl-sync` and `--fuzzers` with real masters. The first test runs the real `afl-fuzz` on
+ * the hybrid example. The supervision tests use a stub script, because a real fuzzer occupies a
+ * whole CPU.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -33,7 +34,8 @@ const orEmpty = <T>(read: () => T[]): T[] => {
 
 const prepare = (t: TestContext, executor: string) => {
   const masters: Running[] = [];
-  // Before the directory is removed. A frozen master would not hear TERM.
+  // Register this hook first, so that it runs before the directory is removed. It uses SIGKILL
+  // because a suspended master cannot handle SIGTERM.
   t.after(async () => {
     for (const { child } of masters) child.kill('SIGKILL');
     await until('the fuzzers to end', () => fuzzers().length === 0);
@@ -60,14 +62,18 @@ const prepare = (t: TestContext, executor: string) => {
   };
   const list = (folder: string): string[] => orEmpty(() => fs.readdirSync(path(folder)).toSorted());
   const read = (name: string): string => fs.readFileSync(path(name), 'latin1');
-  /** The live processes that fuzz in this directory, with their role and the end of their name. */
+  /**
+   * Lists the running fuzzers of this directory. `role` is -M or -S, followed by the suffix of the
+   * instance name.
+   */
   const fuzzers = (): { pid: number; role: string }[] =>
     fs.readdirSync('/proc').flatMap((pid) => {
       const line = orEmpty(() => fs.readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0'));
       const at = line.indexOf(`${fixture.path}/out/afl`);
       if (at <= 0) return [];
       const role = `${line[at + 1]} ${line[at + 2]?.replace(/^fuzzer-\w+-/, '')}`;
-      // A child of the fuzzer has the same words until its exec, but leads no session then.
+      // Until it calls exec, a fuzzer's child has the same command line. Exclude it by counting
+      // only session leaders.
       const stat = orEmpty(() => fs.readFileSync(`/proc/${pid}/stat`, 'utf8').split(' '));
       return stat[5] === pid ? [{ pid: Number(pid), role }] : [];
     });
@@ -119,7 +125,8 @@ test(
       );
     };
     await until("the fuzzer's find", () => isQueued('fuzzer-', /^[\x80-\xff]/));
-    // The fuzzer looks for new inputs after each cycle, and its cycles grow while it finds nothing.
+    // Suspend the fuzzer until the solution exists. It imports new inputs only between cycles,
+    // which grow longer while it finds nothing.
     const pids = job.fuzzers().map(({ pid }) => pid);
     signalEach(pids, 'SIGSTOP');
     await until('the solution', () => isQueued('flockstep-', /^MGICIGAMa/));
@@ -150,21 +157,23 @@ test(
     assert.match(fs.readFileSync(finding.path, 'latin1'), /^MGICIGAM[\x80-\xff]/);
     await job.call(0, 'verify out');
 
-    // Only this entry proves that the queue was not merely found again.
+    // Add an entry that the fuzzer cannot rediscover, to prove that the queue was preserved rather
+    // than rebuilt.
     fs.writeFileSync(job.path(`${instance}/queue/id:000900,own`), 'found by nobody else');
     const before = contents();
     const resumed = async (): Promise<void> => {
       await until('the fuzzer to resume', () => job.list(instance).includes('fuzzer_stats'));
       for (const content of before) assert.ok(contents().includes(content), `${content} is kept`);
     };
-    // As after a kill before the first statistics, when AFL_AUTORESUME would erase the queue.
+    // Simulate a kill before the first statistics were written. In that state, AFL_AUTORESUME would
+    // erase the queue.
     fs.rmSync(job.path(`${instance}/fuzzer_stats`));
     const second = job.start(line);
     await resumed();
     second.child.kill('SIGKILL');
     await until('the orphan to end', () => job.fuzzers().length === 0);
 
-    // As after a kill while afl-fuzz deleted the queue from which it had resumed.
+    // Simulate a kill while afl-fuzz was deleting the old queue that it had resumed from.
     fs.rmSync(job.path(`${instance}/fuzzer_stats`));
     fs.mkdirSync(job.path(`${instance}/_resume`));
     fs.writeFileSync(job.path(`${instance}/_resume/id:000000,left`), 'seed');
@@ -182,7 +191,10 @@ test(
 
 const CHAIN = 12;
 const CHILDREN = 20;
-/** Input N has the child N + 1 and leaves, each with a new feature. It waits while `hold-N` exists. */
+/**
+ * For input N, this executor writes the child N + 1 and several leaf children, each with a new
+ * feature. It waits while the file `hold-N` exists.
+ */
 const BREEDER = `
 n=$(cat "$1"); [ "$n" = seed ] && n=0
 case $n in leaf*|${CHAIN}) exit 0;; esac
@@ -201,7 +213,8 @@ test('P-254: the exported AFL queue has no gaps after one exporting master is ki
   const appeared: string[] = [];
   let onEntry = (): void => undefined;
   const watcher = fs.watch(job.path(queue), (event, name) => {
-    // An exporter that was frozen just before its rename puts the same file in place again.
+    // Ignore duplicates. A master that was suspended just before renaming an exported file installs
+    // the same file again when it wakes up.
     if (appeared.includes(`${event} ${name}`)) return;
     appeared.push(`${event} ${name}`);
     onEntry();
@@ -242,7 +255,10 @@ test('P-254: the exported AFL queue has no gaps after one exporting master is ki
   );
 });
 
-/** Notes if another process is in its directory. */
+/**
+ * An afl-fuzz stub. It appends its instance name to `shared` if another process is using the same
+ * instance directory.
+ */
 const STUB = `
 cd "$4/../.." || exit
 [ -z "$REFUSAL" ] || { printf '\\033[1;91m[-] PROGRAM ABORT : \\033[0m%s\\n' "$REFUSAL"; exit 1; }
@@ -329,7 +345,7 @@ test('a fuzzer that cannot start produces a one-line error', { skip }, async (t)
   const said = async (status: number, options: string, more = {}): Promise<string> => {
     const { stderr } = await job.call(status, `explore --quiet ${options} ${COMMAND}`, more);
     assert.match(stderr, /^[^\n]+\n/);
-    // On a busy machine, a step of the shutdown may exceed its bound, which the master reports too.
+    // On a busy machine, a shutdown step may miss its deadline. Ignore the resulting message.
     const late = /^flockstep: while stopping: .* before the deadline\n/gm;
     return stderr.replaceAll(late, '').replaceAll(job.path(''), '');
   };

@@ -1,4 +1,7 @@
-/** Commands that do what they should not: the item fails by name, others do not, nothing leaks. */
+/**
+ * Tests misbehaving commands: the affected item fails and is named in the report, other items
+ * succeed, and nothing leaks.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -79,7 +82,8 @@ test(`an item fails if its {out} has disallowed content: ${LEFT.map(([name]) => 
   const ended = await command(runOn(fixture, ['--feedback', ...limits], script));
   assert.equal(ended.status, 1, ended.stderr);
   const report = reportIn(ended);
-  // The file that the last one leaves is adopted, and leaves itself again.
+  // The last input succeeds, and its output file becomes one more item. That item writes an
+  // identical file, so no further items are added.
   assert.deepEqual([report.items, report.failed], [LEFT.length + 2, LEFT.length], ended.stderr);
   for (const [index, [, , cause]] of LEFT.entries()) {
     const failure = report.failedItems.find(({ name }) => name === `${index}.txt`);

@@ -1,4 +1,7 @@
-/** Directories that must not be worked in: one line that names the path, exit 69, nothing touched. */
+/**
+ * Tests that an unusable directory is left untouched, and causes exit status 69 with a one-line
+ * error that names the path.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Inputs that cannot be taken as they are: each is named, the others are done, nothing is lost. */
+/**
+ * Tests unusable inputs: each is reported by name, the other items are completed, and nothing is
+ * lost.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -74,7 +77,7 @@ test('an input that is changed or removed while queued is never processed with i
   await untilListed(fixture.output);
   writeFileSync(join(fixture.input, '1.txt'), 'input changed\n');
   rmSync(join(fixture.input, '2.txt'));
-  // Whichever was first, it was opened before and is not touched by this test.
+  // The running command has already opened its input, so these changes do not affect it.
   fixture.allow();
   const ended = await running.ended;
   assert.equal(ended.status, 1, ended.stderr);
@@ -176,7 +179,7 @@ test('file names with spaces, newlines, quotes or leading dashes reach the comma
   assertComplete(ended, fixture.output, names.length);
   assertExecutedOnce(fixture, names.length);
   assert.ok(!readdirSync(fixture.path).includes('oops'));
-  // A list knows names only by line, so it has all but the one with a newline.
+  // An input list has one name per line, so omit the name that contains a newline.
   const second = makeFixture(t, 0);
   const listed = names.filter((name) => !name.includes('\n'));
   for (const [index, name] of listed.entries())

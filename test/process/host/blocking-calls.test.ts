@@ -1,4 +1,7 @@
-/** On an imitated file server, a master makes no blocking file call for an item, and waits for a recall. */
+/**
+ * Tests that on a simulated file server, a master makes no blocking file calls per item, and waits
+ * for files to be recalled from tiered storage.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { packageFile } from '../../../src/host/process/package-files.ts';
@@ -14,7 +17,10 @@ const distantShell = (context: TestContext): Shell => {
   return shell;
 };
 
-/** The calls in a coordination directory are made for each poll or transaction, so time decides their number. */
+/**
+ * Asserts that no blocking call is made per item. Calls in the coordination directory are excluded:
+ * they occur per poll or transaction, so their number depends on timing.
+ */
 const assertNoneForEachItem = (shell: Shell): void => {
   const all = shell.lines('blocking');
   assert.ok(
@@ -98,7 +104,10 @@ test(
   },
   async (context) => {
     const shell = new Shell(context);
-    /** What the command sees of the variables, and how many processes have a large pool. */
+    /**
+     * Runs a job. Returns the thread pool variables visible to the command, and the number of
+     * processes with a large thread pool.
+     */
     const seen = async (
       name: string,
       setting: string,

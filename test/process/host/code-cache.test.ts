@@ -1,4 +1,7 @@
-/** The code cache, with a small bundle in real processes, and once with the programs of flockstep. */
+/**
+ * Tests the cache of compiled JavaScript in real processes. Most tests use a small bundle, and one
+ * uses flockstep's own programs.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import * as fs from 'node:fs';
@@ -34,7 +37,10 @@ const PROGRAM = `
 const makeSite = (t: TestContext) => {
   const cwd = temporaryDirectory(t);
   const folder = join(cwd, `.flockstep-code-${process.getuid?.()}`);
-  /** Every version has the same size and time, as in a reproducible build. */
+  /**
+   * Writes the bundle. All versions have the same size and modification time, as in a reproducible
+   * build.
+   */
   const writeBundle = (version: number): void => {
     const functions = `small: () => ${version}, large: () => '${'x'.repeat(100_000)}'.length`;
     fs.writeFileSync(join(cwd, 'bundle.js'), `({ ${functions} })\n// digest ${version}\n`);
@@ -101,7 +107,7 @@ test("the code cache is stored in TMPDIR and is never picked up as a job's input
 
 test('the code cache falls back to /tmp if TMPDIR is missing or on a file server @gate', async (t) => {
   const { cwd, run } = makeSite(t);
-  // It also keeps the process out of the real /tmp.
+  // This preload script fakes an NFS mount, and also prevents the process from using the real /tmp.
   const preload = `
     const fs = require('node:fs');
     const { readFileSync, statSync } = fs;
@@ -255,7 +261,10 @@ test('code cache cleanup removes old or excess cache files and leaves other file
   assert.deepEqual(fs.readdirSync(folder).toSorted(), kept);
 });
 
-/** Two releases of one major version, separated by a colon. `.ci/run --all` installs them. */
+/**
+ * The paths of two Node releases with the same major version, separated by a colon. `.ci/run --all`
+ * installs them.
+ */
 const releases = process.env['FLOCKSTEP_TEST_NODE_RELEASES']?.split(':') ?? [];
 
 test(

@@ -1,4 +1,7 @@
-/** Names, arguments, variables and directories reach a command as they are, whatever their bytes. */
+/**
+ * Tests that names, arguments, environment variables and directories reach a command unchanged,
+ * whatever bytes they contain.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,10 @@ import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 import { printedIn } from '../job-files.ts';
 import { startPool } from '../workers-helpers.ts';
 
-/** Node cannot pass the byte E9, so the shell that starts flockstep puts it in place of each @. */
+/**
+ * Node cannot pass the non-UTF-8 byte 0xE9 in an argument, so the shell that starts flockstep
+ * substitutes it for each `@`.
+ */
 const WITH_BYTES = 'e=$(printf "\\351"); rest=("${@:3}"); set -- "$1" "$2" "${rest[@]//@/$e}"';
 
 test('shell syntax in a file name is never executed by a script, and --dry-run matches the job log @gate', async (t) => {

@@ -1,4 +1,7 @@
-/** The second run of a crash, with the real compilers, sanitizers, symbolizers and gdb. */
+/**
+ * Tests how a crashing input is rerun to diagnose the crash, with real compilers, sanitizers,
+ * symbolizers and gdb.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
@@ -153,9 +156,12 @@ test(
   },
 );
 
-/** The cause as a host with only this tool sees it. */
+/**
+ * Returns the crash type and the function names, as diagnosed on a host that has only the
+ * symbolizers in `tools`.
+ */
 const causeWith = async (tools: string[], program: string, text: string): Promise<unknown> => {
-  // The answers for a path are remembered.
+  // Use a fresh copy of the program, because symbolizer results are cached by path.
   const copy = join(mkdtempSync(`${root}/`), 'app');
   copyFileSync(program, copy);
   const processes = new Processes();

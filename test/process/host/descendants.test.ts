@@ -1,4 +1,7 @@
-/** Ending or suspending a command reaches all its descendants, and no other process. */
+/**
+ * Tests that terminating or suspending a command affects all of its descendants, and no other
+ * process.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,11 +21,17 @@ const isStopped = (pid: number): boolean => /^State:\s+T/m.test(procFile(pid, 's
 const catchesTstp = (pid: number): boolean =>
   ((processState(pid)?.caughtSignals ?? 0) & signalBit('SIGTSTP')) !== 0;
 
-/** The ways in which a process leaves the group of its command. */
+/**
+ * Ways for a process to leave its command's process group while keeping the mark, an ID in the
+ * environment that identifies the command's descendants.
+ */
 const MARKED_ESCAPES = ['timeout 600 "$@" &', 'setsid "$@" &', '(setsid "$@" &)'];
 const ESCAPES = [...MARKED_ESCAPES, 'env -i setsid "$@" &', '(set -m; env -i "$@" &)'];
 
-/** A directory with a script that notes its pid in the file that it is given, and ignores TERM. */
+/**
+ * Creates a directory with the script `stay`, which appends its PID to the given file, ignores
+ * SIGTERM and sleeps.
+ */
 const prepare = (t: TestContext) => {
   const place = temporaryDirectory(t);
   t.after(() => killAllWith(place));
@@ -83,7 +92,8 @@ test("a command's timeout pauses while it is suspended, and kills its descendant
   const pids = await pidsIn('first', 1);
   process.kill(bench.pool.hostPid ?? NaN, 'SIGTSTP');
   await waitUntil(() => pids.every(isStopped), 'the suspension');
-  // The limit may come while the command starts them, and then only the mark identifies them.
+  // The timeout may expire while the command is still starting its descendants. Only the mark in
+  // their environment can identify them then.
   const second = bench.run(escaping('second', MARKED_ESCAPES), { timeoutMs: 100 });
   await sleep(500);
   assert.equal(bench.results.length, 0);
@@ -115,7 +125,8 @@ for (const masters of [1, 2])
   test(`with ${masters} masters, Ctrl-Z and fg reach the commands, and killing a suspended run leaves none stopped`, async (t) => {
     const { place, pidsIn, escaping } = prepare(t);
     const flags = ['--masters', `${masters}`, '--workers', '1', '--shutdown-grace', '0.1'];
-    // A job of a shell has a process group whose parent is in the same session.
+    // Start flockstep as a shell job: in its own process group, with its parent in the same
+    // session.
     const before = 'set -m; "$@" & set +m; echo $! >job; wait; exit';
     const words = ['run', ...flags, '--', ...escaping('{}'), ':::', 'pids'];
     const { ended } = flockstep(t, words, { cwd: place, before });
@@ -132,7 +143,8 @@ for (const masters of [1, 2])
     await suspend();
     process.kill(-job, 'SIGKILL');
     await ended;
-    // The masters of a killed `run` let their commands finish. A killed master ends them.
+    // With several masters, only their parent `run` is killed, and they let their commands finish.
+    // A single master is killed itself, which terminates its commands.
     const isAffected = masters === 1 ? isRunning : isStopped;
     await waitUntil(() => !pids.some(isAffected), 'the commands to notice');
     signalEach(pids.filter(isRunning), 'SIGKILL');

@@ -1,4 +1,7 @@
-/** `flockstep qualify` between two real clients of one host names the likely cause of a refusal. */
+/**
+ * Tests that `flockstep qualify` names the likely cause when the lock proof fails between two real
+ * mounts on one host.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';

@@ -1,4 +1,4 @@
-/** `flockstep doctor` on the real mounts that one machine has. */
+/** Tests `flockstep doctor` on the kinds of real mount that are available on a single machine. */
 import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
@@ -30,7 +30,7 @@ const ask = async (...words: string[]): Promise<Answer> => {
   return { status: ended.status, record, codes: record.findings.map(({ code }) => code) };
 };
 
-/** Nothing of ours is left, also nothing hidden. */
+/** Asserts that flockstep left no files in the directory, including hidden ones. */
 const assertClean = (directory: string): void =>
   assert.deepEqual(
     readdirSync(directory).filter((name) => name.includes('flockstep')),
@@ -43,7 +43,10 @@ const outcomeOf = ({ record }: Answer, probe: string): string | undefined =>
 const failed = ({ record }: Answer): string[] =>
   record.probes.filter(({ outcome }) => outcome === 'failed').map(({ probe }) => probe);
 
-/** Sends the signal during the probes: once they have made a file, no process of theirs can load. */
+/**
+ * Sends `signal` to `doctor` while its probes are running. To keep them running, a preload script
+ * stalls every process that starts after the first probe file is created.
+ */
 const interrupt = async (
   test: TestContext,
   root: string,
@@ -81,7 +84,8 @@ describe('doctor', { concurrency: 2 }, () => {
 
   it('doctor does not mistake slow process startup for a hung file system', async (test) => {
     const root = temporaryDirectory(test);
-    // The probe of fcntl starts two processes in turn, which together exceed the time limit.
+    // The fcntl probe starts two processes in sequence. With this delay, their combined startup
+    // time exceeds the probe timeout.
     writeFileSync(
       `${root}/slow.mjs`,
       `if (process.ppid !== ${process.pid})
@@ -250,7 +254,8 @@ describe('doctor on bindfs', { skip: bindfsMissing }, () => {
   it('doctor verifies bindfs with lock forwarding across two mounts', async (test) => {
     const [here, there] = twins(test, FORWARDING);
     const answer = await ask(here, '--peer-dir', there);
-    // bindfs takes the fcntl locks of all its users in one process, where they never conflict.
+    // The fcntl probe fails because bindfs takes all fcntl locks in its own process, where they
+    // never conflict.
     const said = JSON.stringify(answer.record);
     assert.deepEqual([answer.status, failed(answer)], [0, ['fcntl_lock']], said);
     assert.ok(!answer.codes.includes('lock-unproven'));

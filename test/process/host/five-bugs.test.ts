@@ -1,4 +1,7 @@
-/** Five planted bugs, each on many paths, are five bugs: with real AFL++, clang and ASan. */
+/**
+ * Tests that five planted bugs, each reachable through many paths, are reported as exactly five
+ * bugs. Uses real AFL++, clang and ASan.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -11,7 +14,10 @@ import type { Campaign, ListedBug } from '../findings-helpers.ts';
 const PATHS = isLong ? 50 : 5;
 const SEEDS = 5;
 const ASAN = 'afl-clang-fast -fsanitize=address';
-/** By the letter that leads to it: the type, the function, and what ASan calls it. */
+/**
+ * Maps the input letter that triggers each bug to its crash type, its function and ASan's name for
+ * the error.
+ */
 const PLANTED = {
   H: ['heap-buffer-overflow', 'overflow', 'heap-buffer-overflow'],
   U: ['heap-use-after-free', 'use_after_free', 'heap-use-after-free'],
@@ -55,7 +61,7 @@ const assertPlaces = (bugs: readonly ListedBug[], letters: Letter[], source = SO
     }),
   );
 
-/** Returns the ids. */
+/** Asserts that the campaign found exactly the five planted bugs, and returns their IDs. */
 const assertFive = async (job: Campaign, output: string): Promise<string[]> => {
   const bugs = sorted((await job.findings(output)).bugs);
   assertPlaces(bugs, LETTERS);
@@ -66,7 +72,10 @@ const assertFive = async (job: Campaign, output: string): Promise<string[]> => {
   return bugs.map(({ id }) => id);
 };
 
-/** ASan names the line itself here, so this does not depend on our symbolizer. */
+/**
+ * Asserts that the command reproduces the bug. The line number comes from ASan's own report, so the
+ * check is independent of flockstep's symbolizer.
+ */
 const assertReproduced = (job: Campaign, command: string | null, letter: Letter): void => {
   const { status, stderr } = job.reproduce(command);
   assert.notEqual(status, 0, stderr);
@@ -97,7 +106,7 @@ test(
         assert.match((await run.ended).stderr, /master 0.*SIGKILL/);
         assert.deepEqual(await assertFive(job, 'killed'), ids);
         await job.call(0, 'verify killed');
-        // A master that is killed while it makes a pipe leaves that pipe's directory.
+        // A master killed while creating a pipe leaves the pipe's directory behind.
         const left = readdirSync(job.path('tmp')).find((name) =>
           name.startsWith('flockstep-pipes-'),
         );
@@ -116,7 +125,8 @@ test(
     await t.test(
       'minimising an input preserves its bug, even if a shorter input triggers a different one',
       async () => {
-        // B differs from the bug of a shorter input only by its line.
+        // B is the hardest case: a shorter input triggers bug A, which differs from it only by line
+        // number.
         for (const letter of isLong ? LETTERS : (['B'] as const)) {
           const at = LETTERS.indexOf(letter);
           const [bug] = (await job.findings(`killed ${ids[at]} --minimize --max-seconds 600`)).bugs;

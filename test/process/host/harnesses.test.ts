@@ -1,4 +1,4 @@
-/** Targets as people build them, with Debian's AFL++ and the sanitizers of its clang. */
+/** Tests common kinds of fuzzing harness, built with Debian's AFL++ and clang sanitizers. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { hash, randomUUID } from 'node:crypto';
@@ -41,7 +41,10 @@ const built = (name: keyof typeof BUILDS): string => {
 
 let cases = 0;
 
-/** Measures the texts in one batch and in this order. Returns the first letters of the crashes. */
+/**
+ * Runs the coverage build on `texts`, in order and in one batch. Returns the first letter of each
+ * input that crashed it.
+ */
 const crashesOf = async (
   t: TestContext,
   argv: readonly string[],
@@ -51,7 +54,7 @@ const crashesOf = async (
   const root = temporaryDirectory(t);
   const before = process.env;
   process.env = { ...before, ...variables };
-  // What a build needs is read once for each digest.
+  // A build's requirements are cached by its digest, so give each case a different digest.
   const coverage = await openCoverageBuild(argv, 60_000, `case${++cases}`);
   const workspace = new Workspace(join(root, 'w'), {
     coverage,
@@ -88,7 +91,8 @@ for (const [name, words] of [
     `no target state leaks from one input to the next: ${[name, ...words].join(' ')}`,
     { skip },
     async (t) => {
-      // In one process, C would hide the crash of M, and P would crash x.
+      // If the inputs shared a process, C would mask the crash on M, and P would cause a crash on
+      // x.
       const texts = ['C', 'M', 'P', 'x', 'A', '', LARGE + 'x', `S${LARGE}`];
       assert.equal(await crashesOf(t, [built(name), ...words], texts), 'MAS');
     },
@@ -199,7 +203,7 @@ test(
   },
 );
 
-/** A directory `job` with the seed `seed.img`, and `./executor` with this script. */
+/** Creates the directory `job`, with the seed `seed.img` and an `./executor` that runs `script`. */
 const prepare = (t: TestContext, script: string, variables: Record<string, string> = {}) => {
   const cwd = join(makeFixture(t, 0).path, 'job');
   const path = (name: string): string => join(cwd, name);
@@ -330,7 +334,8 @@ test(
     await master.ended;
     const { status, stderr } = await job.call(...words);
     assert.equal(status, 0, stderr);
-    // The master of another test may be the one that clears the directory away.
+    // Wait for the file to be restored, because a master from another test may be doing the
+    // cleanup.
     await waitUntil(() => fs.existsSync(job.path('current')), 'the return');
     assert.equal(fs.readFileSync(job.path('current'), 'utf8'), 'precious');
   },

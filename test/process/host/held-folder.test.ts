@@ -1,4 +1,7 @@
-/** Registers on a FUSE mount are read through their folder, which a master holds open. */
+/**
+ * Tests that on a FUSE mount, a master reads registers (the masters' state files) through a
+ * directory that it keeps open, to avoid looking up the whole path.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +13,7 @@ import { layout } from '../../../src/base/records/layout.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { bindfsMissing } from '../../support/mounts.ts';
 
-/** The kernel has forgotten the names by then. */
+/** Long enough for the kernel's cached name lookups to expire. */
 const FORGOTTEN_MS = 1_100;
 const JOB = 'project/user/job';
 const [OWN, OTHER] = [layout.register('a'.repeat(32)), layout.register('b'.repeat(32))];

@@ -1,4 +1,7 @@
-/** What commands find on their host: number, devices, scratch, and what --setup has left. */
+/**
+ * Tests the resources that a command gets on its host: its worker number, devices, scratch
+ * directory and the results of --setup.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -22,7 +25,9 @@ interface Started {
   readonly results: CommandResult[];
 }
 
-/** Removed when the pools that share it have ended. */
+/**
+ * A temporary directory shared by several worker pools. It is removed after they have shut down.
+ */
 class Site {
   readonly place = mkdtempSync(join(tmpdir(), 'flockstep-test-'));
   readonly pools: HostedWorkerPool[] = [];

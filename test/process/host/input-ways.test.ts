@@ -1,11 +1,16 @@
-/** Each build of a target gets its input as the executor does: by a path, on standard input, or both. */
+/**
+ * Tests that every build of a target receives its input in the same way as the executor: as a path,
+ * on standard input, or both.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { makeCampaign, skip } from '../findings-helpers.ts';
 import { tagIf } from '../../support/tags.ts';
 
-/** Does nothing unless the input arrives in exactly the ways that PATH and STDIN name. */
+/**
+ * This program does nothing unless its input arrives exactly as the macros PATH and STDIN specify.
+ */
 const SOURCE = `
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,4 +1,4 @@
-/** `--input` in its forms, as people type them. */
+/** Tests the various forms of `--input` through the CLI. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,10 @@ const namesIn = (output: string): string[] =>
     .map(({ name }) => name ?? '')
     .toSorted();
 
-/** A command line in bash, whose own processes end with it. */
+/**
+ * Runs a command line in bash. If it is still running when the test ends, its whole process group
+ * is killed.
+ */
 const bash = async (context: TestContext, cwd: string, line: string): Promise<string> => {
   const child = spawn('bash', ['-c', line, 'bash', process.execPath, CLI], {
     cwd,

@@ -1,7 +1,7 @@
 /**
- * Measures the bytes that all processes of a run read from sparse inputs of 100 MB, and prints them.
- * Linux adds the count of a child to its parent when it is reaped, so this process's own count covers
- * a run that has ended.
+ * Measures and prints the number of bytes that a run's processes read from sparse 100 MB inputs.
+ * Linux adds a child's read count to its parent's when the child is reaped, so the test process's
+ * counter includes every finished run.
  */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
@@ -15,14 +15,20 @@ import { printedIn } from '../job-files.ts';
 
 const MB = 1_000_000;
 const INPUTS = amount('FLOCKSTEP_INPUTS', 3, 200);
-/** A bound for what the masters read of their own programs and records. It is less than one input. */
+/**
+ * An upper bound on how much the masters read from their own code and records. It is smaller than
+ * one input.
+ */
 const OWN_MB = 90;
-/** Masters poll each other's registers while they hash. Three of them read about 0.6 MB per input. */
+/**
+ * An allowance for masters polling each other's state files while they hash. Three masters read
+ * about 0.6 MB per input this way.
+ */
 const POLLED_MB = INPUTS;
 const hasCounts = ['io', 'children'].every((file) => existsSync(`/proc/thread-self/${file}`));
 const skip = !hasCounts && 'the kernel lists no children or no bytes read in /proc';
 
-/** Prints a field of a /proc file for each process below this test. $1 is the file, $2 the field. */
+/** Prints field $2 of the /proc file $1 for each descendant of the test process. */
 const SURVEY = `survey() {
   children=; read children </proc/$3/task/$3/children
   for child in $children; do

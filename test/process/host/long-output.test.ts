@@ -1,4 +1,7 @@
-/** Long output is stored once, `logs` shows it whole, and a full disk costs no item. */
+/**
+ * Tests that long output is stored only once, that `logs` shows all of it, and that no item is lost
+ * to a full disk.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -16,7 +19,7 @@ const NUMBERS = execFileSync('seq', ['150000'], { encoding: 'utf8' });
 const run = (output: string, script: string, more: readonly string[] = []) =>
   command(['run', '--output', output, ...more, '--', 'sh', '-c', script, 'sh', '{}', ':::', 'a']);
 
-/** The output of each execution. */
+/** Splits the text printed by `logs` into the output of each execution. */
 const executionsIn = (text: string): string[] => text.split(/^--- .*\n/m).filter(Boolean);
 
 const bytesBelow = (root: string): number =>

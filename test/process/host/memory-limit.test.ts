@@ -175,7 +175,7 @@ for (const kind of ['plain', 'asan'] as const) {
 test('an out-of-memory input is rerun if ASan reports an empty stack', { skip }, async (t) => {
   const directory = scratchDirectory(t);
   const empty = '==1==ERROR: AddressSanitizer: ABRT on unknown address\\n    <empty stack>\\n';
-  // The name of the runtime makes the script count as a build with ASan.
+  // The script contains `__asan_init`, so flockstep treats it as an ASan build.
   const script = `#!/bin/sh
     mkdir ${directory}/tried 2>/dev/null || exec ${program('asan')} "$1" # __asan_init
     printf '${empty}' >&2; exec ${program('plain')} "$1"`;
@@ -191,7 +191,7 @@ test('only the coverage build decides whether a crash is out of memory', { skip 
   assert.equal((diagnosis as CrashDiagnosis).type, 'SIGABRT');
 });
 
-/** A job with these seeds, and `./executor` with this script. */
+/** Creates a job directory with the given seeds and an `./executor` that runs `script`. */
 const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
   const fixture = makeFixture(t, 0);
   const path = (name: string): string => join(fixture.path, name);
@@ -227,7 +227,7 @@ test(
   'an executor that exceeds --memory-limit is killed along with its descendants',
   { skip },
   async (t) => {
-    // The memory is that of a process in another session, or of one that has lost its parent.
+    // The memory is allocated by a process in another session (T) or by an orphaned process (L).
     const script = `
     cat "$1" >>marks; echo >>marks
     case $(cat "$1") in
@@ -280,7 +280,8 @@ test(
 
 test('--memory-limit also applies to targets run by afl-fuzz', { skip }, async (t) => {
   const job = prepare(t, ['x'], '');
-  // The first try of the build has an input above the limit too, and would wait for this timeout.
+  // The build's initial trial run also exceeds the memory limit. Unless the limit applies there
+  // too, it waits for this hang timeout.
   const flags = `--coverage ${program('fuzzed')} --hang-timeout 3600 --memory-limit 100M`;
   await job.call(
     77,

@@ -25,7 +25,10 @@ int main(int count, char **words) {
   return MPI_Finalize();
 }`;
 
-/** The commands need these settings of the user. With the last, no daemon of Open MPI listens. */
+/**
+ * Settings that a user would export for these commands. The last one prevents Open MPI from
+ * starting a listening daemon.
+ */
 const SETTINGS = `export TMPDIR=$PWD OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 \
   OMPI_MCA_pml=ob1 OMPI_MCA_btl=self,vader OMPI_MCA_ess_singleton_isolated=1`;
 const ONCE = '--quiet --workers 1 --max-attempts 1 --timeout 60';
@@ -93,7 +96,7 @@ test(
   async (t) => {
     const site = await Site.open(t, { nodes: 2, items: 0 });
     compile(site.cluster.root);
-    // The last item counts the tasks of a step of its own.
+    // The last item starts its own Slurm job step and counts that step's tasks.
     const command = `sh -c 'if [ $0 = 0 ]; then srun --overlap echo task | wc -l; else ./sum $0; fi' {}`;
     const items = `${ONCE} -- ${command} ::: 10 100 0`;
     const { stdout } = await site.run(`${SETTINGS}

@@ -1,4 +1,7 @@
-/** What masters of one host share, in this process and among processes that are killed. */
+/**
+ * Tests how masters on the same host share resources, both within this process and across processes
+ * that get killed.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
@@ -41,7 +44,8 @@ test("a killed master's worker numbers and scratch directories are freed once it
   const own = join(place, `flockstep-${process.getuid?.()}`);
   const survivor = meet(context, place);
   takeLowest(survivor);
-  // As a master leaves it that ended without a word: nobody holds its lock.
+  // Simulate the record of a master that died without cleaning up: the file exists, but no process
+  // holds its lock.
   const holding = { numbers: [2], devices: [], directories: [left, foreign], setup: null };
   const mark = processMark(host.pid ?? 0);
   writeFileSync(join(own, 'dead.json'), JSON.stringify({ ...holding, host: mark }));

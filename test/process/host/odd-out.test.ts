@@ -1,4 +1,7 @@
-/** Whatever a command leaves in {out}, or someone does to its stage, concerns that item alone. */
+/**
+ * Tests that unusual contents of {out}, or tampering with an attempt's staging directory, affect
+ * only that item.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -9,7 +12,10 @@ import { removeWithinBudget, CollectionBudget } from '../../../src/host/fs/colle
 import { command } from '../../support/command.ts';
 import { makeFixture, reportIn, waitUntil, type Fixture } from '../cli-helpers.ts';
 
-/** `deep N LEAF` makes N levels of 200 bytes in the working directory, and a file at the bottom. */
+/**
+ * `deep N LEAF` creates N nested directories with 200-byte names in the working directory, and the
+ * file LEAF in the innermost one.
+ */
 const DEEP = `deep() { n=$(printf 'd%.0s' $(seq 200))
   for _ in $(seq $1); do mkdir $n && cd $n || exit 9; done; echo x >$2; }`;
 
@@ -89,7 +95,8 @@ test('unreadable files or directories in {out} fail the item and are still clean
   const { path } = makeFixture(t, 0);
   fs.chmodSync(path, 0o777);
   const home = join(path, 'home');
-  // Permissions do not bind root, and the other user may be unable to read this checkout.
+  // The root user ignores permissions, so switch users. Import the modules first, because the other
+  // user may be unable to read this checkout.
   const script = `const { ResultStore } = await import(process.argv[1] + 'runner/commit/result-store.js');
     const { RealOutputFiles } = await import(process.argv[1] + 'host/fs/output-files.js');
     const { execSync } = await import('node:child_process');

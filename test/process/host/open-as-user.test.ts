@@ -1,4 +1,7 @@
-/** Refusals of a coordination directory that only root can set up. */
+/**
+ * Tests the rejection of unsuitable coordination directories, in cases that need root privileges to
+ * set up.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -10,12 +13,13 @@ import { golden } from '../../support/golden.ts';
 
 const isRoot = process.geteuid?.() === 0;
 
-/** What an ordinary user meets; the process must be root to become one. */
+/** These tests run as an unprivileged user. Switching to that user requires root privileges. */
 describe('opening as another user', { skip: isRoot ? false : 'needs root to change user' }, () => {
   const NOBODY = 65534;
 
   /**
-   * Runs the opening as uid 65534, from a copy of the compiled files that this user may read.
+   * Opens the coordination directory as uid 65534, using a copy of the compiled code that this user
+   * can read.
    */
   const openAsNobody = (root: string, path: string): { code: string; message: string } => {
     const dist = fileURLToPath(new URL('../../../', import.meta.url));

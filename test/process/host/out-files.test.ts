@@ -1,4 +1,7 @@
-/** What a command leaves in {out}: large files, links, odd names, and the files of failures. */
+/**
+ * Tests how the contents of {out} are stored: large files, links, unusual names, and files from
+ * failed attempts.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,7 @@ import { command } from '../../support/command.ts';
 import { flockstep, makeFixture, reportIn, type Fixture } from '../cli-helpers.ts';
 import { procFile, withDescendants } from '../../support/processes.ts';
 
-/** Runs `script` with the input as $1, and with {out} as its working directory. */
+/** Returns the arguments for a job that runs `script` in {out}, with the input as $1. */
 const runWords = (fixture: Fixture, options: readonly string[], script: string): string[] => [
   ...['run', '--input', fixture.input, '--output', fixture.output, '--json', ...options],
   ...['--', 'sh', '-c', `cd "$2" || exit 9\n${script}`, 'sh', '{}', '{out}'],
@@ -26,7 +29,10 @@ const exportAll = async ({ path, output }: Fixture): Promise<string> => {
   return join(path, 'exported');
 };
 
-/** The files and links below `root`. Names and targets are Latin-1, which shows every byte. */
+/**
+ * Returns the files and links below `root`. Names and link targets are decoded as Latin-1 to
+ * preserve every byte.
+ */
 const treeOf = (root: string, prefix = ''): Record<string, string> => {
   const bytesOf = (name: string): Buffer =>
     Buffer.concat([Buffer.from(`${root}/`), Buffer.from(name, 'latin1')]);

@@ -1,6 +1,7 @@
 /**
- * The invariant of docs/reference/identity.md, on random lines: after an edit of any path that a line
- * names, a result is outdated or lost, or the run has named the path as not compared.
+ * Checks the invariant in docs/reference/identity.md on random command lines: after any path in the
+ * command line is edited, either a result is outdated or lost, or the run has reported that it does
+ * not compare that path.
  */
 import assert from 'node:assert/strict';
 import { chmodSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
@@ -17,14 +18,17 @@ const ITEMS = ['a', 'b'];
 const OWN_FILES_MAX = 64;
 
 interface Path {
-  /** As the line names it, if it does so as an input. */
+  /** The path as written in the command line, if it is an input. */
   readonly word?: string;
   /** The files that exist before the run. */
   readonly files?: readonly string[];
   readonly bytes?: number;
-  /** Default: the last of `files`. */
+  /** The file that the test edits. Defaults to the last of `files`. */
   readonly edited?: string;
-  /** What the run calls the path if it cannot compare it. Without this, the path must be compared. */
+  /**
+   * The name under which the run reports that it cannot compare the path. If absent, the path must
+   * be compared.
+   */
   readonly namedAs?: string;
   readonly script?: string;
   readonly makes?: string;
@@ -42,7 +46,7 @@ const declaredDirectory = (name: string, count: number): Path => ({
   edited: `${name}/b/${count}.out`,
 });
 
-/** Each has its own names, so any of them can stand in one line. */
+/** The cases use distinct file names, so any of them can be combined in one command line. */
 const PATHS: readonly Path[] = [
   { word: 'ref.fa', files: ['ref.fa'] },
   { word: 'plain', files: ['plain'] },
@@ -84,7 +88,10 @@ const PATHS: readonly Path[] = [
 const PATHS_OF_A_LINE = 5;
 const LINES_OF_A_ROUND = Math.ceil(PATHS.length / PATHS_OF_A_LINE);
 
-/** Each round of seeds has every path once. */
+/**
+ * Picks the paths for a seed. Each round of LINES_OF_A_ROUND consecutive seeds covers every path
+ * once.
+ */
 const pathsOf = (seed: number): Path[] => {
   const random = new SeededRandom(`round ${Math.floor(seed / LINES_OF_A_ROUND)}`);
   const shuffled = PATHS.map((path) => ({ path, key: random.unit() })).toSorted(
@@ -94,7 +101,7 @@ const pathsOf = (seed: number): Path[] => {
   return shuffled.slice(first, first + PATHS_OF_A_LINE).map(({ path }) => path);
 };
 
-/** A script with arguments, with each word in a random position and spelling. */
+/** Builds a shell script and its arguments, giving each path a random position and spelling. */
 const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): string[] => {
   const choose = <T>(all: readonly T[]): T => all[random.below(all.length)] as T;
   const statements: string[] = [];
@@ -140,7 +147,8 @@ for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed
       if (namedAs !== undefined) {
         const isNamedIn = (texts: string[]): boolean =>
           texts.some((text) => text.includes(namedAs));
-        // An input that cannot be compared is always named, and output only after an edit.
+        // An input that cannot be compared is always reported. An output is reported only after it
+        // is edited.
         assert.equal(isNamedIn(notCompared), files.length > 0, `${namedAs}: ${said}`);
         if (files.length > 0) continue;
         writeFileSync(edited, 'edited');
@@ -154,7 +162,8 @@ for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed
       writeFileSync(edited, `${text.slice(0, -1)}y`);
       const { toRun: outdated } = await line.judge();
       assert.ok(outdated.length > 0, `an edit of ${edited} is not noticed: ${said}`);
-      // The next edit must be the only change. Output is remade, because its time cannot be restored.
+      // Undo the edit, so that the next one is the only change. Output must be regenerated, because
+      // its timestamps cannot be restored.
       if (files.includes(edited)) write(edited, text);
       else await line.run(outdated, { cleans: true });
       assert.deepEqual((await line.judge()).toRun, [], said);

@@ -1,4 +1,7 @@
-/** The thread variables of `--cpus-per-item`, and the processors of `--pin`. */
+/**
+ * Tests the thread count variables that `--cpus-per-item` sets, and the CPU affinity that `--pin`
+ * sets.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';

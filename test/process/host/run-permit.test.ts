@@ -1,4 +1,7 @@
-/** What the worker host does when its master's heartbeats stop. */
+/**
+ * Tests how the worker host, the child process that runs a master's commands, reacts when the
+ * master's heartbeats stop.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';

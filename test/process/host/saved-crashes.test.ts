@@ -1,4 +1,7 @@
-/** Crashes that a fuzzer has saved. The instance is imitated by its files; the coverage build is real. */
+/**
+ * Tests the handling of crashes saved by a fuzzer. The test writes the fuzzer's files itself, but
+ * uses a real coverage build.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** A workspace measures one batch after another, with Debian's AFL++. */
+/**
+ * Tests `Workspace`, which measures the coverage of successive batches of inputs, with Debian's
+ * AFL++.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -15,7 +18,7 @@ const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++'
 
 const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = ['@@'] } = {}) => {
   const root = mkdtempSync(join(parent, 'flockstep-showmap-'));
-  // A directory in /dev/shm may forbid programs.
+  // Store the programs separately, because `parent` may be /dev/shm, which can be mounted noexec.
   const programs = mkdtempSync(join(tmpdir(), 'flockstep-showmap-'));
   const faulty = join(programs, 'faulty');
   const options = {
@@ -39,7 +42,10 @@ const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = [
       return { name: `${number}`, path, role: 'child' as const };
     });
   };
-  /** The kind of finding of each measured child, or its number of edges. */
+  /**
+   * Measures a batch. Returns the kind of finding for each child, or its edge count if it is not a
+   * finding.
+   */
   const measure = async (...texts: string[]) => {
     const batch = await workspace.measure(children(...texts), () => false);
     if ('failed' in batch) return batch.failed;
@@ -47,7 +53,8 @@ const prepare = (t: TestContext, { hangMs = 60_000, parent = tmpdir(), words = [
     return batch.files.map(({ finding, features }) => finding?.kind ?? features?.length);
   };
   const targets = () => processesWith(faulty).filter((pid) => procFile(pid, 'comm') === 'faulty\n');
-  // An input runs in a child of the fork server.
+  // Each input runs in a child of AFL's fork server, so look for a target process whose parent is
+  // also a target.
   const isHanging = () => targets().some((pid, _, all) => all.includes(parentOf(pid)));
   const untilHanging = () => waitUntil(isHanging, 'the hanging input');
   const untilGone = () => waitUntil(() => processesWith(faulty).length === 0, 'the processes end');
@@ -65,7 +72,8 @@ test(
     assert.deepEqual(await measure('y'), [plain]);
     for (const folder of ['inputs', 'maps'])
       assert.deepEqual(readdirSync(join(root, 'workspace', folder)), []);
-    // As a cleaner of temporary files may do. The messages about the next batch overfill a pipe.
+    // Remove the workspace, as a temporary file cleaner might. The next batch is large enough for
+    // its messages to overflow a pipe buffer.
     rmSync(join(root, 'workspace'), { recursive: true });
     const many = Array.from({ length: 700 }, (_, number) => `${number % 100 ? 'x' : 'A'}${number}`);
     assert.deepEqual(

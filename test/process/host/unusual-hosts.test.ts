@@ -1,4 +1,4 @@
-/** Hosts that differ from a usual Linux: in their mounts, their programs or their kernel. */
+/** Tests hosts whose mounts, programs or kernel differ from a typical Linux system. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,10 @@ const skip = isRoot
   ? missingPrograms({ unshare: 'util-linux', bindfs: 'bindfs', busybox: 'busybox' })
   : 'needs root';
 
-/** The mounts and processes of the lines end with them. `$@` is flockstep. */
+/**
+ * Runs a script in new namespaces, so that its mounts and processes disappear when it exits. In the
+ * script, `$@` is flockstep.
+ */
 const inNamespaces = (cwd: string, lines: string) =>
   spawnSync(
     'unshare',

@@ -1,4 +1,4 @@
-/** The processor time and peak memory of commands in the results. */
+/** Tests the CPU time and peak memory that results report for each command. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * No attempt loses what the user has put at a declared path, in random histories of edits, moves, copies,
- * changed scripts, kills, reruns and `--touch`. The files are real. In the first test, the test itself writes
- * what a command would; the second runs whole command lines.
+ * Checks that no attempt loses a file that the user has put at a `--makes` path, across random
+ * sequences of edits, moves, copies, script changes, kills, reruns and `--touch`. The files are
+ * real. The first test simulates the commands' writes, and the second runs complete command lines.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -154,7 +154,7 @@ class History {
     this.system.callsLeft = calls;
     let stage = 'saving';
     try {
-      // Each attempt has a master of its own, which knows only what is stored.
+      // Each attempt acts as a new master, with no state other than the stored records.
       const prepared = await outputs.prepare(itemOf(item), recordsOf('job'), undefined, control);
       assert.ok(prepared && 'findMade' in prepared, JSON.stringify(prepared));
       assert.ok(!(cleans && fs.existsSync(`res/${item}`)), 'the command gets an empty place');

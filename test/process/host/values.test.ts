@@ -1,4 +1,7 @@
-/** Lines, tables and combinations instead of files, as people type them; and what `--dry-run` says. */
+/**
+ * Tests lines, tables and value combinations as inputs through the CLI, and the output of
+ * `--dry-run`.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

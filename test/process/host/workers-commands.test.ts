@@ -1,4 +1,4 @@
-/** What one command may do and what is recorded of it. */
+/** Tests how the worker pool runs a command, and what it records about the command's behaviour. */
 import assert from 'node:assert/strict';
 import { closeSync, existsSync, openSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -106,7 +106,8 @@ test("background processes in a command's process group are killed after it exit
 test("a process that escaped its process group cannot write into the next command's output", async (t) => {
   const bench = await startPool(t, { commands: { leftoverWaitMs: 100 } });
   const escaped = join(bench.directory, 'escaped');
-  // It ends with the directory, so that also a failed test leaves nothing behind.
+  // The escaped process exits when the directory is removed, so even a failed test leaves nothing
+  // running.
   const intruder = `: >${escaped}; while [ -e ${escaped} ]; do echo intruder; sleep 0.01; done`;
   const result = await bench.run(
     shell(`setsid sh -c '${intruder}' & echo mine; until [ -e ${escaped} ]; do sleep 0.01; done`),
@@ -133,7 +134,8 @@ test('a timeout sends SIGTERM, then SIGKILL to a grandchild that ignores it', as
 test('a timed-out command may finish cleaning up within the grace period', async (t) => {
   const bench = await startPool(t, { commands: { killGraceMs: 60_000 } });
   const done = join(bench.directory, 'cleaned');
-  // The leader ends at once, its child needs a moment.
+  // On SIGTERM, the process group leader exits immediately, but its child takes a moment to clean
+  // up.
   const script = `(trap 'sleep 0.3; : > ${done}; exit 0' TERM; while :; do sleep 0.05; done) & wait`;
   const result = await bench.run(shell(script), { timeoutMs: 5000 });
   assert.equal(result.timedOut, true);
@@ -157,7 +159,8 @@ test('each worker alternates READY and RESULT messages over 200 short commands',
   const waiting = Array.from({ length: 200 }, (_, index) => index + 1);
   let looked = 0;
   const give = (): void => {
-    // Those that had waited behind a slow one came back unbegun.
+    // Requeue the assignments that were returned unstarted because they were waiting behind a slow
+    // command.
     for (const result of bench.results.slice(looked))
       if (result.released === true) waiting.push(result.token - 1000);
     looked = bench.results.length;
@@ -187,7 +190,7 @@ test('each worker alternates READY and RESULT messages over 200 short commands',
     const kinds = bench.order.filter((entry) => entry.worker === worker).map(({ kind }) => kind);
     kinds.forEach((kind, index) => assert.equal(kind, index % 2 === 0 ? 'ready' : 'result'));
   }
-  // The host writes its log behind the results.
+  // The log is written asynchronously, so it can lag behind the results.
   const lines = (): number => readFileSync(bench.logPath, 'utf8').trimEnd().split('\n').length;
   await waitUntil(() => lines() >= 600, 'start, output and end of each in the log');
   assert.equal(lines(), 600);
@@ -216,7 +219,8 @@ test("commands whose dispatch was delayed by a master's hang are returned withou
 test('releaseQueued returns the queued commands and lets the running one finish', async (t) => {
   const bench = await startPool(t);
   const host = bench.pool.hostPid!;
-  // The host then reads all messages together, before the first command can end.
+  // Suspend the worker host (the process that runs the commands), so that it reads all messages at
+  // once, before the first command can finish.
   process.kill(host, 'SIGSTOP');
   for (const token of [1001, 1002, 1003])
     bench.pool.assign(1, {

@@ -1,4 +1,7 @@
-/** How the worker host reports the end of a command, for both ways of starting it. */
+/**
+ * Tests how the worker host, the child process that runs a master's commands, reports a command's
+ * outcome. Covers commands started directly by Node and by the Python helper.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createReadStream, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -21,7 +24,7 @@ interface Started {
   readonly result: Promise<CommandResult>;
 }
 
-/** Resolves when bash has run `first`, and goes on with `rest`. */
+/** Starts a bash script that runs `first` and then `rest`. Resolves once `first` has run. */
 const begin = async (bench: Bench, first: string, rest: string): Promise<Started> => {
   const file = join(bench.directory, `pids-${bench.results.length}`);
   const result = bench.run(bash(`${first}\necho $$ $PPID >${file}\n${rest}`));
@@ -50,7 +53,8 @@ for (const starter of ['threads', 'python'] as const) {
     const go = join(bench.directory, 'go');
     const wait = `until [ -e ${go} ]; do sleep 0.01; done; echo whole`;
     const { pid, parent, result } = await begin(bench, ':', wait);
-    // The parent cannot report the end, so the stop reaches the worker host first.
+    // Suspend the command's parent so that it cannot report the exit. The stop request then reaches
+    // the worker host first.
     process.kill(parent, 'SIGSTOP');
     try {
       writeFileSync(go, '');

@@ -1,4 +1,7 @@
-/** Who dies with whom, and the bounded end of a pool. */
+/**
+ * Tests which processes exit when a master or its worker host dies, and that a pool shuts down in
+ * bounded time. The worker host is the child process that runs the master's commands.
+ */
 import assert from 'node:assert/strict';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { existsSync, readFileSync, readlinkSync } from 'node:fs';
@@ -23,8 +26,8 @@ const isAlive = (pid: number): boolean => {
 };
 
 /**
- * Does not end by TERM, and neither does its child; notes a TERM in a file. Told from others by the
- * mark in its environment.
+ * Returns a script that survives SIGTERM, as does its child. On SIGTERM it runs `onTerm`, which can
+ * record the signal in a file. The test finds these processes by `mark` in their environment.
  */
 const stubborn = (mark: string, onTerm = ''): string =>
   `MARK=${mark}; export MARK; trap "${onTerm}" TERM; (trap "" TERM; exec sleep 600) & while :; do sleep 0.1; done`;
@@ -46,7 +49,8 @@ test('killing a master with SIGKILL also terminates its worker host and all comm
   t.after(() => killAllWith(mark));
   const noted = join(temporaryDirectory(t), 'noted');
   const [master, host] = await startMaster(t, stubborn(mark, `: > ${noted}`));
-  // Two shells and their two stubborn children, besides the naps.
+  // Expect two shells and their two children that ignore SIGTERM, plus any short-lived `sleep`
+  // processes.
   await waitUntil(() => processesWith(mark).length >= 4, 'the commands run');
   master.kill('SIGKILL');
   await waitUntil(() => processesWith(mark).length === 0, 'no process of a command is left');
@@ -88,7 +92,8 @@ test('when the worker host is killed, the pool reports it once and kills all com
 
 test("commands do not inherit a launcher's file descriptors, even high-numbered ones", async (t) => {
   const directory = temporaryDirectory(t);
-  // Beyond the first gap, where the runtime does not mark inherited descriptors any more.
+  // Use a high descriptor number. Node stops marking inherited descriptors close-on-exec at the
+  // first gap in the numbering.
   const lock = join(directory, 'lock');
   const listing = join(directory, 'listing');
   const script = `ls -l /proc/$$/fd >> ${listing}; exec sleep 600`;
@@ -152,7 +157,7 @@ test('on shutdown, a worker still busy after the grace period is reported as pen
     timeoutMs: 0,
   });
   await waitUntil(() => existsSync(file), 'the command runs');
-  // The idle worker has to answer within the grace, also on a busy machine.
+  // The grace period must be long enough for the idle worker to respond, even on a busy machine.
   const outcome = await bench.pool.shutdown({ seed: SEED, graceMs: 5_000 });
   assert.equal(outcome.clean, false);
   assert.deepEqual(outcome.pending, [busy]);

@@ -1,4 +1,7 @@
-/** Commands that the system or the worker host does not take, and hosts that do not answer. */
+/**
+ * Tests commands that the kernel or the worker host rejects, and unresponsive worker hosts. The
+ * worker host is the child process that runs a master's commands.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
@@ -18,7 +21,9 @@ const runOn = (fixture: Fixture, more: readonly string[], command: readonly stri
   ...[...more, '--', ...command],
 ];
 
-/** Whether the kernel starts it, and whether we say that it would. */
+/**
+ * Returns whether the kernel starts the command, and whether `whyTooLong` predicts that it will.
+ */
 const bothVerdicts = (argv: readonly string[]): [boolean, boolean] => {
   const { error } = spawnSync(argv[0] as string, argv.slice(1), { env: {} });
   return [error === undefined, whyTooLong(argv, {}, startLimits()) === null];
@@ -57,7 +62,8 @@ test('a command of 70 000 arguments is run', async (t) => {
 
 test('a command that is too long for every item is rejected at startup', async (t) => {
   const fixture = makeFixture(t, 1);
-  // Our own command line is bound as well, so only what is added to it can be too much.
+  // flockstep's own command line has the same limit, so the argument must exceed it only after {id}
+  // is expanded.
   const long = 'x'.repeat(startLimits().textBytesMax - 10);
   for (const masters of ['1', '2']) {
     const words = runOn(fixture, ['--masters', masters], ['echo', `${long}{id}`]);
@@ -98,7 +104,7 @@ test('a command that the worker host rejects fails its attempt, and the worker s
   assert.deepEqual(bench.deaths, []);
 });
 
-// Both wait for the same fixed time of the pool.
+// These tests run concurrently, because both wait for the same fixed timeout in the pool.
 describe('a suspended worker host', { concurrency: true }, () => {
   test('killAll terminates commands even if the worker host is unresponsive', async (t) => {
     const bench = await startPool(t, { commands: { killGraceMs: 100 } });

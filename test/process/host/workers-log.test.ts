@@ -1,4 +1,4 @@
-/** The log of command output: what the host writes and what `logs ITEM` finds. */
+/** Tests how command output is written to the log, and how `logs ITEM` retrieves it. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -32,7 +32,8 @@ test("the log lists an item's attempts from two masters, oldest first", async (t
   const first = await startPool(t, { logPath: logOf(directory, 'b'.repeat(32)) });
   const second = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)) });
   const item = itemId(0xabc);
-  // Each line waits until the one before it is in the log, so that it gets a record of its own.
+  // Print each line only after the previous one has reached the log, so that each gets its own
+  // record.
   const logged = (text: string): string =>
     `sleep 0.5; until grep -qs '"text":"${text}' ${logOf(directory, 'b'.repeat(32))}; do sleep 0.05; done`;
   await first.run(shell(`echo one; ${logged('one')}; echo two >&2; ${logged('two')}; echo three`), {
@@ -73,7 +74,7 @@ test("the log lists an item's attempts from two masters, oldest first", async (t
 test('binary output and characters split by the pipe come back byte for byte', async (t) => {
   const directory = temporaryDirectory(t);
   const bench = await startPool(t, { logPath: logOf(directory, 'a'.repeat(32)) });
-  // The first half of a character, a pause beyond the log's flush, and the other half.
+  // Split a UTF-8 character with a pause longer than the log's flush interval.
   await bench.run(shell("printf 'a\\303'; sleep 0.6; printf '\\251b'"), { item: itemId(1) });
   await bench.run(shell("printf '\\377\\000x'; printf '\\303' >&2"), { item: itemId(2) });
   await bench.pool.shutdown({ seed: itemId(1), graceMs: 60_000 });
@@ -255,7 +256,7 @@ const fillAndGoOn = async (directory: string): Promise<void> => {
   const writer = new LogWriter(join(directory, 'log'), () => {});
   writer.append(startRecord(1));
   await writer.flush();
-  // Fill it up: the next record is cut at a page.
+  // Fill the file system, so that the next record is truncated at a page boundary.
   const filler = join(directory, 'filler');
   assert.throws(() => writeFileSync(filler, Buffer.alloc(100_000)), { code: 'ENOSPC' });
   writer.append(startRecord(2, 'x'.repeat(4096)));

@@ -1,4 +1,7 @@
-/** Messages that should not come: from a broken host to the pool, from a broken master to the host. */
+/**
+ * Tests invalid messages in both directions between a master's worker pool and its worker host, the
+ * child process that runs the commands.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
@@ -52,7 +55,8 @@ test('shutdown accepts valid worker acknowledgements, and quarantines and counts
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 60_000 });
   assert.equal(outcome.clean, true);
   assert.deepEqual(outcome.acknowledged, [1, 2]);
-  // Four odd ones of each; the repeated ACK of worker 1 is one more, of worker 2 it comes too late.
+  // Each worker sends four invalid acknowledgements. Worker 1's duplicate is the ninth, and worker
+  // 2's duplicate arrives too late to be counted.
   assert.equal(outcome.quarantinedAcks, 9);
   assert.equal(pool.quarantinedMessages, 4, 'those that were no acknowledgement by their shape');
   assert.deepEqual(deaths, []);
@@ -60,7 +64,7 @@ test('shutdown accepts valid worker acknowledgements, and quarantines and counts
 
 test('a worker that never acknowledges shutdown is reported as pending after the grace period', async (t) => {
   const { pool } = await brokenPool(t, 'silent', 2);
-  // The other worker has to answer within the grace, also on a busy machine.
+  // The grace period must be long enough for the other worker to respond, even on a busy machine.
   const outcome = await pool.shutdown({ seed: SEED, graceMs: 5_000 });
   assert.deepEqual([outcome.clean, outcome.acknowledged, outcome.pending], [false, [2], [1]]);
 });

@@ -1,4 +1,4 @@
-/** A job that has run before starts its workers only when it has an item for them. */
+/** Tests that a resumed job starts its workers only when there is an item to run. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +10,10 @@ import { openHost } from '../../../src/library/api/master.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { flockstep, type Ended } from '../cli-helpers.ts';
 
-/** Each worker host calls `mkfifo` once, before it starts any other process. */
+/**
+ * Counts the worker hosts (the child processes that run commands) by wrapping `mkfifo`. Each calls
+ * it once, before starting any other process.
+ */
 const countingHosts = (t: TestContext) => {
   const cwd = temporaryDirectory(t);
   const [bin, hosts] = [join(cwd, 'bin'), join(cwd, 'hosts')];
@@ -42,7 +45,8 @@ test('rerunning an unchanged job or pipeline step starts no worker host @gate', 
   assert.deepEqual(seen, [1, 1, 0, 0, 1, 1]);
 });
 
-// A host that is started early and never used calls no `mkfifo`, so `countingHosts` misses it.
+// A worker host that is started early but never used does not call `mkfifo`, so `countingHosts`
+// cannot detect it.
 test('a worker host is started early for a new job, but not for a resumed job or an agent @gate', async (t) => {
   const [output, input] = [temporaryDirectory(t), temporaryDirectory(t)];
   const launch = t.mock.method(SpareHost.prototype, 'launch', () => undefined);

@@ -1,4 +1,6 @@
-/** Output is kept whole up to a stated limit, and what is cut is told. */
+/**
+ * Tests that output is stored in full up to the configured limit, and that truncation is reported.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import {
@@ -28,7 +30,10 @@ import { mountSmall } from '../../support/mounts.ts';
 
 const UNBOUNDED = 2 ** 40;
 
-/** At rest a worker host takes 50 MB; all that a command of these tests writes would take 100 more. */
+/**
+ * The memory limit for the worker host, the process that runs commands. It uses 50 MB when idle,
+ * and buffering a test command's entire output would add 100 MB.
+ */
 const PEAK_KIB_MAX = 140_000;
 const peakKib = ({ pool }: Bench): number => {
   const status = readFileSync(`/proc/${pool.hostPid}/status`, 'utf8');
@@ -37,7 +42,10 @@ const peakKib = ({ pool }: Bench): number => {
 
 const LONG_MS = 120_000;
 
-/** Its result comes only when somebody reads what it writes. */
+/**
+ * Assigns a command without waiting for its result, which arrives only after the test has read the
+ * command's output.
+ */
 const giveLong = (bench: Bench, script: string, spool?: OutputSpool): void => {
   const [worker = 0] = bench.idle;
   bench.idle.delete(worker);
@@ -101,7 +109,8 @@ test('a slow file system blocks only the command that writes to it, and memory u
   const directory = join(bench.directory, 'slow');
   mkdirSync(directory);
   const slow = join(directory, 'stdout');
-  // Opening it waits for a reader, writing to it for what the reader has taken.
+  // A FIFO simulates a slow file: opening it blocks until there is a reader, and writes block until
+  // the reader catches up.
   assert.equal(spawnSync('mkfifo', [slow]).status, 0);
   const bytes = 100_000_000;
   giveLong(bench, `head -c ${bytes} /dev/zero`, { directory, bytesMax: UNBOUNDED });
@@ -124,7 +133,8 @@ test('a slow log applies backpressure to commands, with bounded memory and no lo
   await new Promise((wake) => setTimeout(wake, 2000));
   assert.equal(bench.results.length, 0, 'nobody reads the log yet');
   assert.ok(peakKib(bench) < PEAK_KIB_MAX, `${peakKib(bench)} KiB`);
-  // The log is closed after each batch, which must not end the reading.
+  // The log is closed after each batch of records. Hold the FIFO open, so that the reader does not
+  // see end-of-file.
   const held = openSync(logPath, 'r+');
   t.after(() => closeSync(held));
   let logged = 0;

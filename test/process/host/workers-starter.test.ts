@@ -1,4 +1,8 @@
-/** Commands are the same whoever starts them, and none is lost when the starter is. */
+/**
+ * Tests the starter, a Python helper that spawns commands for the worker host (the child process
+ * that runs a master's commands). Commands must behave the same with or without the starter, and
+ * none may be lost if it dies.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -14,11 +18,11 @@ import { processesWith, parentOf } from '../../support/processes.ts';
 const out = ({ stdoutBase64 }: CommandResult): string =>
   Buffer.from(stdoutBase64, 'base64').toString('latin1');
 
-/** The starter of a pool's worker host, or null. */
+/** Returns the PID of the pool's starter, or null if it has none. */
 const starterOf = ({ pool }: Bench): number | null =>
   processesWith('posix_spawn').find((pid) => parentOf(pid) === pool.hostPid) ?? null;
 
-/** Environment for the pools of one test. */
+/** Sets an environment variable for the duration of the test, so that its pools inherit it. */
 const setVariable = (t: TestContext, name: string, value: string): void => {
   const saved = process.env[name];
   process.env[name] = value;
@@ -46,7 +50,7 @@ test('commands behave identically under the thread spawner and the Python spawne
       await bench.run(shell('exit 137')),
       await bench.run(shell('kill -KILL $$')),
       await bench.run(shell('kill -ABRT $$')),
-      // Without a line that names its interpreter.
+      // This script has no shebang line.
       await bench.run([script, 'a b', '']),
       await bench.run(['flockstep-no-such-program']),
       await bench.run([bench.directory]),
@@ -59,7 +63,7 @@ test('commands behave identically under the thread spawner and the Python spawne
         })
         .join('\n')
         .replaceAll(bench.directory, 'DIRECTORY')
-        // Two that belong to the C library, which lets no program use them.
+        // Disregard signals 32 and 33, which the C library reserves for itself.
         .replace('SigIgn:\t0000000180000000', 'SigIgn:\t0000000000000000'),
     );
   }
@@ -116,7 +120,7 @@ test('a command is reported as killed if the spawner dies before confirming its 
   const mark = `start-untold-${process.pid}`;
   t.after(() => killAllWith(mark));
   const starter = starterOf(bench) ?? 0;
-  // It hears of the command only after the signal that ends it is on its way.
+  // Suspend the starter, so that it is killed before it can read the command.
   process.kill(starter, 'SIGSTOP');
   const environment = { FLOCKSTEP_ITEM: mark };
   const running = bench.run(['sleep', '600'], { environment });
@@ -165,10 +169,11 @@ test('commands inherit NODE_EXTRA_CA_CERTS even though the worker host starts wi
 });
 
 test("the CPU time of commands is included in the master's child CPU time", async (t) => {
-  // Field cutime, in hundredths of a second.
+  // Reads the `cutime` field: the user CPU time of reaped children, in hundredths of a second.
   const counted = (): number =>
     Number(readFileSync('/proc/self/stat', 'latin1').split(') ')[1]?.split(' ')[13]);
-  // No log: while a log is closed, the starter is mostly collected by chance.
+  // Disable the log. Closing it usually takes long enough for the starter to be reaped by chance,
+  // which would hide a failure to wait for it.
   const bench = await startPool(t, { starter: 'python', logPath: '/dev/null/none' });
   const before = counted();
   await bench.run(shell('ulimit -c 0; ulimit -t 1; while :; do :; done'));

@@ -1,4 +1,4 @@
-/** Real masters under the signals and environments of batch systems, which are imitated. */
+/** Tests real masters with the signals and environment variables of simulated batch systems. */
 import assert from 'node:assert/strict';
 import { execFile, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -21,7 +21,10 @@ import {
 import { signalEach, withDescendants, CLI } from '../../support/processes.ts';
 
 const JOB = { SLURM_JOB_ID: '7', SLURMD_NODENAME: 'n0' };
-/** Much longer than the second within which a command's end is attributed to a warning. */
+/**
+ * Much longer than the one-second window in which a command's exit is attributed to a warning
+ * signal.
+ */
 const PAST_WARNING_MS = 5_000;
 
 const runOf = (fixture: Fixture, workers: number, command: readonly string[]): string[] => [
@@ -38,7 +41,7 @@ const outcomeOf = async ({ ended }: Running): Promise<(number | null)[]> => {
   return [end.status, published, failed];
 };
 
-/** A PATH with a program of this name in front. */
+/** Writes a stub program, and returns a PATH on which it comes first. */
 const pathWith = (fixture: Fixture, name: string, text: string): string => {
   const bin = join(fixture.path, 'bin');
   mkdirSync(bin, { recursive: true });
@@ -62,7 +65,10 @@ const signalledBySlurm = async (t: TestContext, state: string) => {
   return { fixture, running };
 };
 
-/** A master below a login shell that leads its session, in a PBS job of which qstat says `answer`. */
+/**
+ * Starts and signals a master in a simulated PBS job, for which qstat prints `answer`. The master's
+ * parent stands in for the login shell, and is the session leader.
+ */
 const signalledInPbs = async (t: TestContext, answer: string, hitsShell: boolean) => {
   const fixture = makeFixture(t, 2);
   const qstat = `printf 'Job Id: 7.ctl\\n    job_state = R\\n    ${answer}\\n'; echo >>${fixture.path}/asked`;
@@ -150,7 +156,8 @@ describe('signals', { concurrency: 4 }, () => {
   });
 
   it('a Slurm cancellation is recognized even if SIGTERM is delivered before SIGCONT @gate', async (t) => {
-    // Real signals may go to different threads, so the program emits them in this order itself.
+    // Real signals may be delivered to different threads and reordered, so emit the events
+    // directly.
     const program = `
       import { onStopSignals } from '${import.meta.resolve('../../../src/frontends/terminal/stop-requests.js')}';
       onStopSignals((signal) => console.log(signal));
@@ -194,7 +201,7 @@ describe('signals', { concurrency: 4 }, () => {
         *) exec ${fixture.patient} "$1";; esac`;
       const running = flockstep(t, runOf(fixture, 4, ['sh', '-c', script, 'sh']));
       await begun(fixture, 4);
-      // The worker host must have seen which command ignores the signal from its start.
+      // Give flockstep time to detect which command has ignored the signal since it started.
       await sleep(5_000);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
         signalEach(withDescendants(running.child.pid!), signal);
@@ -273,7 +280,8 @@ it(
     const fixture = makeFixture(t, 1);
     symlinkSync('/bin/false', join(fixture.path, 'python3'));
     const parents = join(fixture.path, 'parents');
-    // Node starts the commands until Python is ready, so the item fails until then.
+    // Node spawns the commands until the Python helper that takes over is ready. The item fails and
+    // is retried until then.
     const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
     const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
     await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;

@@ -1,4 +1,6 @@
-/** A later step keeps its results if only a column that it does not use was corrected. */
+/**
+ * Tests that a downstream step keeps its results when a column that it does not use is corrected.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +15,7 @@ const runFirst = (shell: Shell, remark: string, dose = '1'): Promise<unknown> =>
   return shell.expect(0, ...FIRST);
 };
 
-/** Runs a line, and returns what its commands have noted in `ran`. */
+/** Runs a flockstep command line, and returns the lines that its commands appended to `ran`. */
 const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise<string[]> => {
   shell.remove('ran');
   await shell.expect(0, ...line);

@@ -1,4 +1,7 @@
-/** What readers report after an input file, a table, a list or a shell function was edited. */
+/**
+ * Tests what commands such as `results` report after an input file, table, list or shell function
+ * is edited.
+ */
 import assert from 'node:assert/strict';
 import { renameSync } from 'node:fs';
 import { join } from 'node:path';

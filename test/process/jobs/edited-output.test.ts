@@ -1,4 +1,6 @@
-/** Later steps that run while a declared path of an earlier step is edited. */
+/**
+ * Tests downstream steps that run after the user has edited a `--makes` path of an upstream step.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** `results --export` gives the files as the command left them, and keeps its directory right. */
+/**
+ * Tests that `results --export` reproduces files exactly as the command left them, and keeps the
+ * export directory up to date.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

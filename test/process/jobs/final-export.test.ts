@@ -1,4 +1,4 @@
-/** `--export` of `run`, and of `submit` on an imitated Slurm. */
+/** Tests `run --export`, and `submit --export` on a fake Slurm. */
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,7 +40,7 @@ test('wait fails if the export fails or its batch job dies, and resubmitting com
   await call(line);
   run('mkdir e; touch e/foreign; begin-listed 1; true');
   assert.match((await call('flockstep wait o', 1)).stderr, /is not empty and has no .*E_EXPORT/s);
-  // A master that is killed during the export records no end.
+  // Simulate a master that was killed during the export, before it wrote end.json.
   rmSync(join(root, 'o/.flockstep/submissions/1/end.json'));
   assert.match((await call('flockstep wait o', 1)).stderr, /during the export/);
 

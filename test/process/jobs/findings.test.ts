@@ -1,4 +1,7 @@
-/** `findings` as a user meets it: the list, one bug, the jobs that it opens, and --minimize. */
+/**
+ * Tests `findings` through the CLI: listing bugs, showing one bug, which jobs it can open, and
+ * --minimize.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, linkSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -96,7 +99,10 @@ const withMain = (body: string): string =>
 interface Harness {
   readonly type: string;
   readonly options: readonly string[];
-  /** Left to the long form, because the other harnesses take the same steps. */
+  /**
+   * If set, the harness is tested only with FLOCKSTEP_TEST_LONG=1, because the others exercise the
+   * same steps.
+   */
   readonly isRare?: true;
   readonly compiler?: string;
   readonly source?: string;
@@ -197,7 +203,10 @@ for (const [name, harness] of Object.entries(HARNESSES))
     },
   );
 
-/** Each run of the target is noted in `runs`, and with WAIT_BYTES it waits under AFL++ or on that size. */
+/**
+ * Creates a campaign whose target logs each execution to `runs`. If WAIT_BYTES is set, the target
+ * sleeps when it runs under AFL++ or its input has that size.
+ */
 const observed = async (t: TestContext, child: string): Promise<Campaign & { source: string }> => {
   const job = makeCampaign(t);
   const note = `FILE *runs = fopen("${job.path('runs')}", "a");
@@ -219,7 +228,7 @@ const observed = async (t: TestContext, child: string): Promise<Campaign & { sou
 const runsOf = (job: Campaign, kind: string): number =>
   readFileSync(job.path('runs'), 'utf8').split(kind).length - 1;
 
-/** A PATH with all that an examination needs, but without afl-tmin. */
+/** Returns a PATH with the tools needed to diagnose a crash, but without afl-tmin. */
 const withoutTmin = (job: Campaign): { PATH: string } => {
   mkdirSync(job.path('bin'));
   for (const name of ['mkfifo', 'llvm-symbolizer'])
@@ -258,7 +267,8 @@ test(
       async () => {
         writeFileSync(job.path('runs'), '');
         const line = 'findings out --minimize --max-seconds 600';
-        // The steps are the input, its last 96 bytes, its first 512, and the last 256 of those.
+        // The minimizer tries the whole input, its last 96 bytes, its first 512 bytes, and then the
+        // last 256 of those 512.
         const run = job.start(line, [], { ...environment, WAIT_BYTES: '256' });
         await waitUntil(() => runsOf(job, 'waits') > 0, 'a slow run');
         run.child.kill('SIGINT');

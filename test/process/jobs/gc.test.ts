@@ -1,4 +1,7 @@
-/** `gc` on real directories: after finished, dead and living runs, killed, out of budget, refused. */
+/**
+ * Tests `gc` on real directories with finished, dead and live runs. Also covers a `gc` that is
+ * killed, exhausts its budget or refuses to run.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -173,7 +176,7 @@ test('fresh-name register files are removed by the next run and by gc (P-146)', 
   assert.deepEqual(trails(), []);
 });
 
-/** A directory with much that was retired. */
+/** Creates a job whose `retired` directory contains many files. */
 const withRetired = async (t: TestContext, files: number): Promise<Fixture> => {
   const fixture = makeFixture(t, 1);
   assert.equal((await run(fixture)).status, 0);
@@ -234,10 +237,11 @@ test("gc --retire never overwrites a retired job, and gc completes an older rele
   assert.equal(refused.status, 67, refused.words);
   golden(t, refused.words);
   assert.ok(existsSync(join(dir, layout.view(1))), 'nothing was moved');
-  // Without --retire it is what was retired, and goes.
+  // Without --retire, `gc` treats the entry as already retired data, and removes it.
   assert.equal((await gc(fixture, '--yes')).status, 0);
 
-  // An earlier release was killed after it had moved the views into the epoch.
+  // Simulate an older release's `gc` that was killed after moving the views into the epoch
+  // directory.
   renameSync(join(dir, layout.views), join(dir, layout.state(epoch), layout.views));
   const orphaned = await gc(fixture, '--yes');
   assert.equal(orphaned.status, 0, orphaned.words);
@@ -248,7 +252,7 @@ test("gc --retire never overwrites a retired job, and gc completes an older rele
 test('gc reports what it cannot remove, continues, and exits 66', async (t) => {
   const { path } = makeFixture(t, 2);
   const budget = new CollectionBudget({ filesMax: 1000, secondsMax: 1000 }, () => 0);
-  // The kernel lets nobody remove this one.
+  // Not even the root user can remove this file.
   await removeWithinBudget('/proc/version', budget);
   await removeWithinBudget(join(path, 'in'), budget);
   await removeWithinBudget(join(path, 'absent'), budget);

@@ -1,11 +1,14 @@
-/** Real masters under the signals of Grid Engine, which is imitated. */
+/** Tests how real masters handle the signals of a simulated Grid Engine. */
 import assert from 'node:assert/strict';
 import { it, type TestContext } from 'node:test';
 import { signalEach, withDescendants } from '../../support/processes.ts';
 import { NO_SUBMIT_HOST, RecordedGridEngine, TRACED } from '../../support/recorded-grid-engine.ts';
 import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 
-/** Two items and one worker. USR1 goes to every process, and ends the first command. */
+/**
+ * Runs two items on one worker, and sends SIGUSR1 to every process, which terminates the first
+ * command.
+ */
 const afterUsr1 = async (t: TestContext, trace: string) => {
   const fixture = makeFixture(t, 2);
   const recorded = new RecordedGridEngine(t, { '*': NO_SUBMIT_HOST });

@@ -1,4 +1,6 @@
-/** What readers report of items that have not run, and of damaged records. */
+/**
+ * Tests how commands such as `results` and `verify` report unfinished items and damaged records.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The stored listing of a job that is large enough to get one, on real files and a real terminal. */
+/** Tests the listing that `results` caches for large jobs, with real files and a real terminal. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdirSync, truncateSync } from 'node:fs';
@@ -43,7 +43,8 @@ test("results caches a large job's listing and reuses it until the job changes",
   await ask(`inspect ${listing}`, 1);
 });
 
-// The line appears only after a second of reading. unit/frontends/reading-line.test.ts has its rules.
+// The progress line appears only after a second of reading, so this test needs a large job.
+// unit/frontends/reading-line.test.ts tests the line in detail.
 test(
   'results shows progress on a terminal and erases it afterwards',
   { skip: skipUnlessLong },

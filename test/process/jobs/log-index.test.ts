@@ -1,4 +1,7 @@
-/** `logs ITEM` reads little more than that item, and finds the same whatever became of the index. */
+/**
+ * Tests that `logs ITEM` reads little more than that item's records, and gives the same output
+ * whatever the state of the log's index.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -12,7 +15,10 @@ import { makeFixture } from '../cli-helpers.ts';
 import { sha256 } from '../../support/fs.ts';
 import { CLI } from '../../support/processes.ts';
 
-/** Logs `count` items, and one more that runs and prints from before the first until after the last. */
+/**
+ * Writes a log of `count` items, plus one slow item whose output is interleaved with theirs from
+ * start to finish.
+ */
 const writeLog = async (path: string, count: number, token = 1): Promise<void> => {
   const writer = new LogWriter(path, assert.fail);
   const common = (name: string) =>
@@ -39,13 +45,17 @@ const writeLog = async (path: string, count: number, token = 1): Promise<void> =
   await writer.close();
 };
 
-/** A shell's counters include those of the children that it has waited for. */
+/**
+ * Runs flockstep and measures the bytes that it reads. The shell's I/O counters include those of
+ * the children that it has waited for.
+ */
 const measured = (...words: readonly string[]): { stdout: string; bytes: number } => {
   const script = '"$@"; cat /proc/$$/io >&2';
   const { stdout, stderr } = spawnSync(
     'sh',
     ['-c', script, 'sh', process.execPath, CLI, ...words],
-    // Some runs read the code cache twice and others not at all, which would hide the reads of the log.
+    // Disable the code cache. Some runs read it twice and others not at all, which would obscure
+    // the log reads.
     { encoding: 'utf8', env: { ...process.env, FLOCKSTEP_CODE_CACHE: 'off' } },
   );
   return { stdout, bytes: Number(/^rchar: (\d+)$/m.exec(stderr)?.[1]) };
@@ -124,7 +134,7 @@ test("logs does not show an old version's output for an edited input that has no
   const earlier = readdirSync(logs);
   assert.ok(earlier.some((name) => name.endsWith('.index')));
   await run();
-  // Without its log, the newer item looks as it does before it starts.
+  // Removing the newer item's log makes it look as if that item has not started.
   for (const name of readdirSync(logs)) if (!earlier.includes(name)) rmSync(join(logs, name));
   assert.match((await command(['logs', output, 'kept'])).stdout, /^20000$/m);
   const edited = await command(['logs', output, 'edited']);

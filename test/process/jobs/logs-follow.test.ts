@@ -1,4 +1,7 @@
-/** `logs --follow` beside a real job. Each command waits for a file, so no step depends on time. */
+/**
+ * Tests `logs --follow` on a running job. Each command waits for a file, so nothing depends on
+ * timing.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,7 +20,7 @@ const SCRIPT = `
   await "go-$1"; echo "end $1"
   [ "$1" != first ] || await last`;
 
-/** Without the parts that differ from run to run. */
+/** Strips the parts of the output that vary between runs. */
 const plain = (text: string): string =>
   text.replaceAll(/^--- \S+ \(.*UTC$/gm, '---').replaceAll(/ after .*/g, '');
 

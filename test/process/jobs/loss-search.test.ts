@@ -1,4 +1,7 @@
-/** A search that has found no loss spares the next one its work, until the store or the ledger changes. */
+/**
+ * Tests that once a search for lost results has found none, later searches are skipped until the
+ * stored results or the ledger change.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -17,7 +20,10 @@ import { realStore } from '../../../src/jobs/store/store-port.ts';
 import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-/** The first item is not in the index, and the others fill one line of it. */
+/**
+ * The first item is not in the index of stored contents, and the other 256 fill one line of that
+ * index.
+ */
 const ITEMS = 257;
 
 const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
@@ -26,14 +32,17 @@ const scene = async (t: TestContext, hasFiles: boolean, count = ITEMS) => {
   const job = await openJob(join(output, '.flockstep'), 'test');
   const items = finishedItems((await job.ledger()).states);
   const sh = (script: string): void => void execFileSync('sh', ['-ec', script], { cwd });
-  /** The number of losses, or 'spared' if the search has looked at no item. */
+  /** Returns the number of lost results, or 'spared' if the search did not examine any item. */
   const search = async (digest = items.digest): Promise<number | 'spared'> => {
     const done = t.mock.fn(items.done);
     const store = realStore(job.ports, output, { extendsIndex: true });
     const { size } = await store.findLosses(job.view.epoch, { ...items, digest, done });
     return size + done.mock.callCount() === 0 ? 'spared' : size;
   };
-  /** Whether `results` knows without the ledger that every row is up to date. */
+  /**
+   * Returns whether `results` can establish that every row is up to date without reading the
+   * ledger.
+   */
   const sparesLedger = async (): Promise<boolean> => {
     const reader = job.afresh();
     const listing = await listingOfJob(reader, { output, dir: job.directory.root });
@@ -58,7 +67,8 @@ test('a deleted record or file is detected even after a cached check found no lo
   assert.equal(await search(() => 'of other attempts'), 0);
   assert.deepEqual([await search(), await search()], [0, 'spared']);
 
-  // The first item's record is read, and found where a later job would have moved it.
+  // Move the first item's record to `history`, as a later job would. The search must read this
+  // record, and find it there.
   sh(`table=$(ls out/results/*.jsonl); item=$(grep -o '"item":"[0-9a-f]*' $table | cut -c9-)
     folder=out/history/$(echo $item | cut -c1-2); mkdir -p $folder
     mv $table $folder/$item-${job.view.epoch.slice(0, 12)}-1.json`);
@@ -73,7 +83,8 @@ test('a truncated result table or a damaged record invalidates the cached check 
 
   const index = new ContentIndex(job.directory, job.view.epoch);
   const mark = job.directory.hostPath(`epochs/${job.view.epoch}/derived/contents-2/whole-`);
-  // A search that has overlapped with the discarding writes its mark afterwards.
+  // Simulate a concurrent search that writes its "no losses" marker after the index has been
+  // discarded.
   sh(`cp ${mark}* .`);
   await index.discard();
   sh(`cp whole-* $(dirname ${mark})`);
@@ -91,7 +102,7 @@ test('without an index, the check for lost results lists a directory only if a r
     listings
       .flatMap(({ mock }) => mock.calls.map((call) => String(call.arguments[0])))
       .filter((path) => dirname(path) === join(output, 'results'));
-  // As on NFS, a name that the client has cached as absent returns when its folder is listed.
+  // Simulate NFS negative caching: a file appears to be missing until its directory is listed.
   let hidden = '';
   const { openSync } = fs;
   t.mock.method(fs, 'openSync', (...[path, ...rest]: Parameters<typeof openSync>) => {

@@ -1,4 +1,7 @@
-/** Every reader finds the same job, or none, whatever state it is in and however it is named. */
+/**
+ * Tests that all commands that read a job agree on which job they find, if any, whatever its state
+ * and however its location is specified.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, cpSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs';
@@ -12,13 +15,15 @@ import { temporaryDirectory } from '../../support/fs.ts';
 import { type Ended } from '../cli-helpers.ts';
 import { command } from '../../support/command.ts';
 
-/** The item `silent` leaves nothing in the output directory, so only the ledger knows it. */
+/**
+ * The item `silent` leaves nothing in the output directory, so it is recorded only in the ledger.
+ */
 const JOB = ['--', 'sh', '-c', 'test "$0" = silent || echo "$0"', '{}', ':::', 'loud', 'silent'];
 
 interface Reader {
   readonly words: readonly string[];
   readonly after?: readonly string[];
-  /** What it prints if it has read the job's records. */
+  /** The output expected if the command has read the coordination directory. */
   readonly whole: RegExp;
   readonly readsResultsAlone?: true;
 }
@@ -49,7 +54,10 @@ before(async () => {
     assert.equal((await command(['run', ...place, ...JOB], { cwd: template })).status, 0);
 });
 
-/** `out` holds a job with its records inside, and `deep/er/far` one with them in `deep/records`. */
+/**
+ * Creates a directory with two jobs. `out` contains its own coordination directory, and
+ * `deep/er/far` uses `deep/records`.
+ */
 const makeSite = (t: TestContext): Site => {
   const cwd = temporaryDirectory(t);
   const at = (path: string): string => join(cwd, path);
@@ -136,7 +144,8 @@ test('a directory whose masters never opened the job is reported as having no jo
     '../results',
   ])
     rmSync(join(dir, path), { recursive: true });
-  // `why` explains what the masters left, and `verify` checks their view and their proof.
+  // Two commands still work: `why` explains the state that the masters left, and `verify` checks
+  // their view and proof.
   const others: Readonly<Record<string, number>> = { why: 1, verify: 0 };
   for (const { name, status, text, what } of await askAll(site, ['out'])) {
     assert.equal(status, others[name] ?? 69, what);
@@ -153,7 +162,7 @@ test('only the results remain readable after a job is retired or its coordinatio
   rmSync(site.at('deep/records'), { recursive: true });
   for (const place of ['out', 'deep/er/far']) {
     for (const { name, reader, status, what } of await askAll(site, [place])) {
-      // `why` cannot tell a retired job from one whose masters have not met.
+      // `why` cannot distinguish a retired job from one whose masters have not formed a view yet.
       const refusal = name === 'why' && place === 'out' ? 1 : 69;
       assert.equal(status, reader.readsResultsAlone ? 0 : refusal, what);
     }
@@ -202,7 +211,8 @@ test('another user can read a job as far as its file permissions allow', { skip 
       cwd,
       encoding: 'utf8',
     });
-  // `why` and `report` read files of this checkout, which the other user may not be able to.
+  // Skip `why` and `report`. They load files from this checkout, which the other user may be unable
+  // to read.
   const readers = Object.entries(READERS).filter(([name]) => name !== 'why' && name !== 'report');
   for (const [name, reader] of readers) {
     const { stdout, stderr } = ask(reader);

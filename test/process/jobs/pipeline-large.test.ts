@@ -1,4 +1,7 @@
-/** What a step costs behind a large job, whose results are made up. The long form has 100 000 items. */
+/**
+ * Measures the cost of a step that reads a large upstream job with synthetic results. With
+ * FLOCKSTEP_TEST_LONG=1, that job has 100 000 items.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -14,7 +17,7 @@ import { waitUntil } from '../cli-helpers.ts';
 const ITEMS = amount('FLOCKSTEP_STEP_ITEMS', 1_000, 100_000);
 const NEW = 100;
 
-/** The reads and listings of one poll. */
+/** Counts the file reads and directory listings in one poll. */
 const requestsOf = async (context: TestContext, results: EarlierResults): Promise<number> => {
   const methods = (['listFresh', 'readFresh', 'readPart', 'examine'] as const).map((name) =>
     context.mock.method(RealDirectory.prototype, name),
@@ -33,7 +36,7 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const { from } = await openStep({ from: [output], gathers: false, allowsFailed: false }, own);
   const results = new EarlierResults(from[0] ?? assert.fail(), 'origin', assert.fail);
   shell.write('hold');
-  // One item stays open, so that the job is running at each poll.
+  // One item stays unfinished, so that the job is still running at every poll.
   const script =
     'echo >>begun; gate=hold; mkdir first && gate=begun; while [ -e $gate ]; do sleep 0.2; done; echo {}';
   const run = shell.start('run --output out --workers 2', script);
@@ -62,7 +65,8 @@ test(`with ${ITEMS} upstream items, a step's file requests scale with new result
   const peakMB = Math.round((peakKiB * 1024) / 1e6);
   context.diagnostic(`${idle} requests for nothing new, ${busy} for ${news} results; ${peakMB} MB`);
   assert.deepEqual([status, shell.lines('count')], [0, [`${ITEMS + NEW}`]], stderr);
-  // Each item has a result and at most three transactions. One that is being published is searched for.
+  // Each new item costs one result and at most three ledger transactions. A result that is still
+  // being published takes extra requests to find.
   assert.ok(idle < 100 && news > 0 && busy < idle + 10 * NEW);
   assert.ok(peakMB > 0 && peakMB <= 500);
 });

@@ -1,12 +1,16 @@
 /**
- * Second runs of a pipeline with real processes, against a model that uses no code of the product.
- * The pipeline is a diamond, a -> (b, c) -> d. Step a shares a file, and b the result of the job r.
- * Step d runs for each sample and part, and e groups by the parts.
+ * Tests reruns of a pipeline with real processes, against a model that shares no code with
+ * flockstep. The pipeline is a diamond, a -> (b, c) -> d. Through --with, step a reads a shared
+ * file, and step b reads the result of job r. Step d runs for each sample and part, and step e
+ * groups its results by part.
  *
- * After each change, all steps run again. The model computes every output from scratch, step by step.
- * The current results must equal those, and the commands that ran must be exactly those whose input
- * or version is new. Step a drops the case of a sample, so some edits leave its output equal.
- * A command prints its version and writes its input, so a change reaches only one of the two.
+ * After each change, all steps run again, and the model computes every output from scratch. The
+ * current results must match the model, and exactly the commands with a new input or version must
+ * have run.
+ *
+ * Step a lowercases each sample, so some edits leave its output unchanged. Each command prints its
+ * version to standard output and writes its input to a file, so a change affects only one of the
+ * two.
  */
 import assert from 'node:assert/strict';
 import { execSync } from 'node:child_process';
@@ -38,12 +42,12 @@ interface Output {
   readonly written: string;
 }
 
-/** By step and name. */
+/** Outputs by step and item name. */
 type Outputs = Map<Step, Map<string, Output>>;
 
 interface Input {
   readonly name: string;
-  /** What the command reads, and all that it could read. */
+  /** `text` is the data that the command reads. `content` is all the data available to it. */
   readonly text: string;
   readonly content: unknown;
 }
@@ -71,7 +75,10 @@ const CHANGES = [
   'copy',
 ] as const;
 
-/** These come with a run of their own, of which only what it leaves behind is checked. */
+/**
+ * Each of these events involves an extra run. Only the state that this run leaves behind is
+ * checked.
+ */
 const DISTURBANCES = [
   'refuse',
   'outage',
@@ -92,7 +99,10 @@ const GC_OPTIONS = ['--replaced', '--files', '--files --replaced', '--retire'];
 const lineOf = (step: Step): string =>
   `run ${STEPS[step].options} --output ${step} --workers 2 --rerun changed --retry-failed --max-attempts 2`;
 
-/** No step reads the file of the last one, so that prints a digest. */
+/**
+ * Returns a step's command. No step reads the last step's file, so that step prints the file's
+ * digest for the test to check.
+ */
 const scriptOf = (step: Step, version: number): string => `
   if [ -e hold-${step}-{/} ]; then echo >held; while [ -e held ]; do sleep 0.2; done; exit 1; fi
   [ ! -e fail-${step}-{/} ] || exit 1
@@ -107,7 +117,7 @@ const outputOf = (step: Step, version: number, { text }: Input): Output => {
   return { written, printed: `v${version}${step === 'e' ? hash('sha256', written) : ''}` };
 };
 
-/** None if one of the outputs is missing. */
+/** Combines upstream outputs into one input. Returns an empty array if any of them is missing. */
 const inputOf = (
   name: string,
   read: readonly (Output | undefined)[],
@@ -129,7 +139,7 @@ class Pipeline {
   private readonly done = new Map<string, number>();
   /** The inputs that may run once more, because results of their step were removed. */
   private readonly excused = new Set<string>();
-  /** An unchecked run may have done some of what is due. */
+  /** Whether an extra, unchecked run may already have executed some of the expected commands. */
   private isDisturbed = false;
   private trouble: { step: Step; name: string; kind: 'fail' | 'stop' | 'kill' } | null = null;
   private count = 10;
@@ -164,7 +174,7 @@ class Pipeline {
     return `gc ${step} --yes ${this.pick(GC_OPTIONS)}`;
   }
 
-  /** Returns false if the change is of another kind. */
+  /** Applies a change to a step's stored results. Returns false if `kind` is not such a change. */
   private async changeStore(kind: Change, step: Step): Promise<boolean> {
     const { shell } = this;
     if (kind === 'lose' || kind === 'damage') {
@@ -220,7 +230,8 @@ class Pipeline {
   async change(kind: Change): Promise<void> {
     const samples = [...this.samples];
     const drawn = this.pick(samples);
-    // In the short form, one change must not hide another that comes before the same run.
+    // Without FLOCKSTEP_TEST_LONG=1, several changes precede each run. Apply them to different
+    // samples, so that they do not mask each other.
     const [name, text] = isLong ? drawn : (samples[CHANGES.indexOf(kind)] ?? drawn);
     const step = this.pick(NAMES);
     if (await this.changeStore(kind, step)) return;
@@ -270,7 +281,7 @@ class Pipeline {
           parts.flatMap((part) => inputOf(`${name}-${part}`, [of('b', name), of('c', name)])),
         );
       case 'e':
-        // A failure blocks its own group, and unfinished work blocks all.
+        // A failure blocks only its own group, but unfinished work blocks all groups.
         if (trouble !== null && trouble.kind !== 'fail' && trouble.step !== 'e') return [];
         return parts
           .flatMap((part) =>
@@ -313,7 +324,8 @@ class Pipeline {
     const run = shell.start(line, script, ...values);
     if (trouble.kind !== 'fail') {
       await shell.untilLines('held', 1);
-      // A command whose result is not yet committed may rightly run again.
+      // Wait for the other results first, because a command whose result is not yet committed may
+      // legitimately run again.
       await waitUntil(
         async () => (await this.currentOf(step)).length === results && (await this.isSettled(step)),
         'the other results',
@@ -371,7 +383,10 @@ class Pipeline {
   }
 }
 
-/** The short form makes several changes before each run. The last run repairs what is left. */
+/**
+ * Returns the changes to make before each run: one at a time with FLOCKSTEP_TEST_LONG=1, otherwise
+ * several. The last run completes any remaining work.
+ */
 const roundsOf = (random: SeededRandom): (Change | Disturbance)[][] => {
   if (!isLong)
     return [

@@ -1,4 +1,7 @@
-/** `--with`, `--name` and `--from` with values. pipeline-model.test.ts has their second runs. */
+/**
+ * Tests `--with`, `--name`, and `--from` combined with values. pipeline-model.test.ts tests reruns
+ * with these options.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -93,7 +96,7 @@ test('wait on the last step reports an edited input of the first step, but not o
 
 test('unchanged inputs are rerun when the content of a --with directory changes @gate', async (context) => {
   const shell = new Shell(context);
-  // A file of this size is recognised without being read.
+  // Files this large are recognised as unchanged without being read again.
   for (const name of ['a', 'b']) shell.write(`in/${name}`, 'x'.repeat(5000));
   const line = ['run --input in --with db=db --output a', 'cat {db}/sub/v | tee -a ran'] as const;
   for (const version of [1, 2, 1]) {

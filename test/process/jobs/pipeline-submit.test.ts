@@ -1,4 +1,7 @@
-/** Steps whose earlier job, or whose own directory, changes before they run. Slurm is imitated. */
+/**
+ * Tests submitted steps whose upstream job or own directory changes before they run. Uses a fake
+ * Slurm.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

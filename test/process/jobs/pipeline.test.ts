@@ -1,4 +1,7 @@
-/** Steps that read other jobs, on one host. pipeline-model.test.ts has the second runs. */
+/**
+ * Tests pipeline steps that read other jobs' results, on one host. pipeline-model.test.ts tests
+ * reruns.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -30,7 +33,10 @@ const assertRefused = (
   return assert.rejects(opening, { exitCode, message });
 };
 
-/** Runs the job `a` again. Its master stalls right after its view, while a step polls the job. */
+/**
+ * Reruns job `a`, suspends its master as soon as it has created its view, and polls the job as a
+ * downstream step would.
+ */
 const pollStalledRun = async (
   shell: Shell,
   line: readonly [string, string],
@@ -42,7 +48,7 @@ const pollStalledRun = async (
   while (!existsSync(directory.hostPath(layout.view(2))) && child.exitCode === null) await sleep(1);
   child.kill('SIGSTOP');
   try {
-    // A master counts as running for the first seconds of its silence.
+    // Poll repeatedly, because a silent master still counts as running for the first few seconds.
     for (let polls = 0; polls < 15 && results.activity?.kind !== 'ended'; polls += 1) {
       await sleep(1_000);
       await results.poll();
@@ -68,7 +74,8 @@ test('one slow item in the first step does not keep the other items from finishi
     return done === 2;
   }, 'two results of the second step');
   assert.match((await shell.expect(0, 'status b')).stdout, /waits for a \(running\)/);
-  // While a busy host delays a master's heartbeat, `why` rightly names that master instead.
+  // Retry, because a busy host can delay a master's heartbeat, and `why` then correctly reports
+  // that master instead.
   await waitUntil(
     async () => (await shell.expect(0, 'why b')).stdout.includes('is waiting for a (running)'),
     'why to name the earlier step',
@@ -104,7 +111,7 @@ test('a failure two steps upstream blocks only its own group until the fix has p
     /more may come.*b has not read the latest run of a/s,
   );
 
-  // Both steps start at once, and the earlier one is late.
+  // Start both steps together, but delay the upstream one.
   const between = shell.start('run --output b', COPYING);
   between.child.kill('SIGSTOP');
   const last = shell.start('run --from b --group-by who --output c', merging);
@@ -142,7 +149,7 @@ test('a rejected input counts as failed in every downstream step and in wait unt
   const gather = ['run --from b --gather --output c', 'cat {}/*/stdout >>merged'] as const;
   for (const name of ['ann', 'bob']) shell.write(`in/${name}`, `${name}\n`);
   for (const [line, script] of [first, second]) await shell.expect(0, line, script);
-  // No item changes, so only the refusal tells the later steps.
+  // The dangling link changes no item, so downstream steps can detect it only as a rejected input.
   symlinkSync('none', join(shell.path, 'in/cat'));
   await shell.expect(1, ...first);
   assert.match((await shell.expect(1, 'wait a')).stderr, /has refused an input \(cat: /);
@@ -201,7 +208,8 @@ test('--gather gives every item its own directory regardless of its name, and in
   await assertRefused(shell, 'b', 'a', 2, /cycle: .*b reads a/);
   await assertRefused(shell, 'c', 'c', 2, /its own results/);
   await assertRefused(shell, 'none', 'c', 69, /none does not exist/);
-  // The last line would exit with 75 if the wrong column had begun a selection.
+  // The last command would exit with 75 if the first, with its invalid column, had started a new
+  // selection.
   for (const [status, line, cause] of [
     [2, 'run --from a --group-by size --output b -- true', /has only these columns: 1/],
     [2, 'add b ::: more', /earlier step/],
@@ -233,7 +241,7 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
 });
 
 const isRoot = process.geteuid?.() === 0;
-/** Root loses its privileges in such a namespace, and can still read this checkout. */
+/** In this user namespace, the root user loses its privileges but can still read this checkout. */
 const AS_USER = isRoot ? 'unshare --map-user=1 --map-group=1' : '';
 const fails = (line: string, cwd?: string): boolean =>
   spawnSync('sh', ['-c', line], { cwd }).status !== 0;
@@ -268,7 +276,7 @@ test('a downstream command cannot silently corrupt large upstream files', async 
     async () => {
       shell.before = `exec ${AS_USER} "$@"`;
       assert.ok(!fails('printf X 1<>$(grep -rl before a/files)', shell.path));
-      // The write keeps both the size and the modification time.
+      // The write preserves both the file's size and its modification time.
       const script = `${isShared}; echo {/} >>ran; echo no | tee {}/big {}/small; chmod u+w {}/big
       [ {/} = tries ] || { touch -r {}/big stamp; printf X 1<>{}/big; touch -r stamp {}/big; }`;
       const { stderr } = await shell.expect(1, 'run --from a --output c', script);

@@ -1,4 +1,4 @@
-/** Time and resources as people ask for them, with real masters. */
+/** Tests time limits and resource options through the CLI, with real masters. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,8 @@ import { golden } from '../../support/golden.ts';
 import { command } from '../../support/command.ts';
 import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 
-// model/time-limits.test.ts checks the moment, and that another master goes on.
+// model/time-limits.test.ts checks exactly when the master stops, and that another master
+// continues.
 test('a master stops because its batch job ends, and the next one completes the job', async (context) => {
   const fixture = makeFixture(context, 3);
   const words = [

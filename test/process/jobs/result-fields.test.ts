@@ -1,4 +1,7 @@
-/** The fields of a last line are read from wherever a job keeps the output. */
+/**
+ * Tests that the JSON fields in a command's last line are found, however the job has stored the
+ * output.
+ */
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Every item has a result, whatever its command printed and however old its part of the log is. */
+/**
+ * Tests that `readResults` returns every item, whatever its command printed, even after its part of
+ * the ledger's log has been compacted.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -22,7 +25,10 @@ const resultsOf = async (output: string): Promise<Map<string, ItemResult>> => {
   return found;
 };
 
-/** Each takes a moment, so that the log grows long enough for two snapshots. */
+/**
+ * The number of items without output. Each sleeps briefly, so that the ledger's log grows long
+ * enough for two snapshots.
+ */
 const SILENT = 24;
 
 test("readResults reports each item's outcome during the run and after the ledger is compacted", async (t) => {
@@ -45,13 +51,13 @@ test("readResults reports each item's outcome during the run and after the ledge
     t,
     runWords(fixture, [
       ...['--shards', '1', '--snapshot-every', '2', '--accept-exit', '10'],
-      // No command starts before the test has seen the beginning of the log.
+      // Hold back all commands until the test has seen the log's first segment.
       ...['--setup', `until [ -e ${seen} ]; do sleep 0.05; done`],
       ...['--max-attempts', '2', '--', 'sh', '{}'],
     ]),
   );
   const epochs = join(fixture.output, '.flockstep', 'epochs');
-  /** Whether the beginning of the log is there. */
+  /** Returns whether the log's first segment exists. */
   const hasFirst = (): boolean => {
     const [epoch = ''] = existsSync(epochs) ? readdirSync(epochs) : [];
     const log = join(epochs, epoch, 'ledger', '0');
@@ -59,7 +65,7 @@ test("readResults reports each item's outcome during the run and after the ledge
   };
   await waitUntil(() => hasFirst(), 'the log');
   writeFileSync(seen, '');
-  // The job's record is written after its log.
+  // job.json is written after the log is created.
   const hasRecord = (epoch: string): boolean => existsSync(join(epochs, epoch, 'job.json'));
   await waitUntil(() => readdirSync(epochs).some(hasRecord), 'the record of the job');
   for (let found = 0; found < SILENT + 4; await sleep(20)) {

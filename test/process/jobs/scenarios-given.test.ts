@@ -1,4 +1,7 @@
-/** The scenarios share the given cluster and kill its hosts, so they run one after another. */
+/**
+ * Runs the batch scenarios on an externally provided test cluster. They share it and kill its
+ * hosts, so they must run sequentially.
+ */
 import { givenCluster, missingGivenCluster } from '../batch/given-cluster.ts';
 import { describeScenarios } from '../batch/scenarios.ts';
 

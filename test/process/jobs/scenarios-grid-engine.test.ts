@@ -1,4 +1,7 @@
-/** Each scenario has a Grid Engine of its own and mostly waits for it, so several run at once. */
+/**
+ * Each scenario starts its own Grid Engine and spends most of its time waiting, so several run
+ * concurrently.
+ */
 import { GridEngineCluster, missingGridEngine } from '../batch/grid-engine-cluster.ts';
 import { describeScenarios } from '../batch/scenarios.ts';
 

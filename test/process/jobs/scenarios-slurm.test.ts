@@ -1,11 +1,14 @@
-/** Each scenario has a Slurm of its own and mostly waits for it, so several run at once. */
+/**
+ * Each scenario starts its own Slurm and spends most of its time waiting, so several run
+ * concurrently.
+ */
 import { isLong } from '../../support/long.ts';
 import { TIMEOUT_MS } from '../batch/cluster.ts';
 import { describeScenarios } from '../batch/scenarios.ts';
 import { missingSlurm, SlurmCluster } from '../slurm-cluster.ts';
 
 describeScenarios('on Slurm', { skip: missingSlurm(), concurrency: 5 }, async (context) => {
-  // In the short form, a killed node is back before Slurm has missed it.
+  // Unless FLOCKSTEP_TEST_LONG=1, a killed node returns before Slurm marks it as down.
   const nodeTimeoutSeconds = isLong ? 30 : 300;
   const slurm = await SlurmCluster.start(context, 2, { isOrdinary: true, nodeTimeoutSeconds });
   const numberOf = (node: string): number => Number(node.slice(1));

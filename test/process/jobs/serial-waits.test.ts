@@ -1,4 +1,8 @@
-/** On an imitated file server, commands overlap their waits, and what they read ahead is never outdated. */
+/**
+ * Tests that commands issue their file requests concurrently on a simulated file server, and that
+ * data read ahead is never stale. Cost is measured in rounds: batches of requests that share one
+ * round trip.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Shell } from '../pipeline-helpers.ts';
@@ -20,7 +24,9 @@ test('on a file server, flockstep commands overlap their file operations and use
   const shell = new Shell(context);
   for (const name of numbers(ITEMS)) shell.write(`in/${name}`, `{"n":${name}}\n`);
   await shell.expect(0, 'run --workers 4 --shards 8 --input in --output job', 'tee {out}/f <{}');
-  /** Resolves to the standard output. */
+  /**
+   * Asserts that the command takes fewer than `roundsMax` rounds, and returns its standard output.
+   */
   const expectOverlap = async (
     roundsMax: number,
     ...words: Parameters<Shell['start']>
@@ -47,7 +53,8 @@ test('on a file server, flockstep commands overlap their file operations and use
     await expectOverlap(ITEMS, line);
   assert.deepEqual(shell.lines(`copy/${ITEMS}/f`), [`{"n":${ITEMS}}`]);
 
-  // So does a step, and starting and ending a run takes several hundred rounds.
+  // A step also makes over ten requests per item, and a run's startup and shutdown take several
+  // hundred rounds.
   const stepRoundsMax = 4 * ITEMS;
   await expectOverlap(
     stepRoundsMax,

@@ -1,4 +1,4 @@
-/** An output directory that the owner's umask opens to a colleague, who may only read. */
+/** Tests an output directory to which the owner's umask gives a colleague read-only access. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, lstatSync, readdirSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,9 @@ const asUser = resolve(import.meta.dirname, '../../support/as-user.js');
 const say = (fixture: Fixture, ...words: string[]) =>
   spawnSync(process.execPath, words, { cwd: fixture.path, encoding: 'utf8' });
 
-/** The page of `report` stands in this checkout. */
+/**
+ * `report` loads its HTML template from this checkout, which the colleague may be unable to read.
+ */
 const page = resolve(import.meta.dirname, '../../../src/report/page.html');
 const isPageOpen = (): boolean => {
   const look = `process.setuid(${COLLEAGUE}); require('fs').accessSync(process.argv[1])`;
@@ -32,7 +34,7 @@ const jobWithMask = (context: TestContext, mask: number): Fixture => {
   return fixture;
 };
 
-/** Of all files and directories, those whose mode has a bit of `bits`. */
+/** Lists the files and directories below `root` whose mode has any of `bits` set. */
 const withBits = (root: string, bits: number): string[] =>
   readdirSync(root, { recursive: true, encoding: 'utf8' }).filter(
     (name) => (lstatSync(join(root, name)).mode & bits) !== 0,

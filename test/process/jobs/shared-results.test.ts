@@ -1,4 +1,4 @@
-/** Several jobs that publish in one output directory, as the library reads them. */
+/** Tests how the library reads an output directory that several jobs share. */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

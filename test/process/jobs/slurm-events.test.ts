@@ -1,8 +1,9 @@
 /**
- * What happens to jobs on a real Slurm: time limits, preemptions, dead nodes and changes of mind. Each
- * test has a Slurm of its own and mostly waits for it, so several run at once. Slurm's shortest time
- * limit is a minute, so the tests that wait for limits come first. What is not specific to Slurm is
- * in batch/scenarios.ts.
+ * Tests jobs on a real Slurm under time limits, preemption, node failures and changes made by the
+ * user. Scenarios that are not specific to Slurm are in batch/scenarios.ts.
+ *
+ * Each test starts its own Slurm and spends most of its time waiting, so several run concurrently.
+ * The tests that wait for a time limit come first, because Slurm's shortest limit is a minute.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -16,13 +17,17 @@ import { stepsOf } from '../../support/console-page.ts';
 const together = { skip: missingSlurm(), concurrency: 6 };
 const ONE_JOB = 'docs/examples/slurm/one-job.sh cases flockstep-out ./solve {}';
 
-/** The pages with lines for Slurm, in which each console block is reduced to a shell block of its commands. */
+/**
+ * The manual's Slurm pages, with each console block converted to a shell block that contains only
+ * the commands.
+ */
 const PAGES = ['submit.md', 'slurm-scripts.md']
   .map((name) => readFileSync(join(repository, 'docs/how-to', name), 'utf8'))
   .join('')
   .replaceAll(/```console untested\n[\s\S]*?```/g, (block) => {
     const commands = stepsOf(block.replace(' untested', '')).map(({ typed }) => typed);
-    // One block shows a refusal, and one leaves batch jobs that never start.
+    // Two blocks need special handling: one demonstrates an error, and the other leaves batch jobs
+    // that never start.
     if (block.includes('[E_USAGE]'))
       return `\`\`\`sh\n${commands.join('').trim()} 2>&1 | grep 'an item needs'\n\`\`\``;
     if (block.includes('PartitionDown')) commands.push('flockstep stop --output p\n');
@@ -116,7 +121,8 @@ describe("submit and the manual's examples on a real Slurm", together, () => {
     const site = await Site.open(context, { nodes: 4, items: 6 });
     await site.run(`cp solve train; printf 'mesh,cpus\\nfine,4\\n' >runs.csv`);
     for (const [, block = ''] of PAGES.matchAll(/```sh\n([\s\S]*?)```/g)) {
-      // Occupied nodes keep the stopped batch jobs queued. One that had begun would end with 75.
+      // Occupy the nodes, so that the batch jobs are still queued when they are stopped. A batch
+      // job that had started would exit with 75.
       const occupy = `other=$(sbatch --parsable --partition=gpu -N4 --exclusive --wrap='sleep 600')`;
       const isStopped = block.includes('flockstep stop');
       await site.run(isStopped ? `${occupy}\n${block}\nscancel $other` : block);
@@ -239,7 +245,8 @@ describe("submit and the manual's examples on a real Slurm", together, () => {
   test("the manual's srun command gives each master its whole node", async (context) => {
     const site = await Site.open(context, { nodes: 4, items: 4 });
     const srun = /^srun .*(?=\\$)/m.exec(PAGES)?.[0] ?? assert.fail();
-    // A master takes no more workers than this machine has processors, unless Node is told of more.
+    // Make Node report 64 CPUs, because a master would otherwise limit its workers to this
+    // machine's CPU count.
     const more = `require('node:os').availableParallelism = () => 64; require('node:module').syncBuiltinESMExports()`;
     await site.run(`echo "${more}" >more.cjs; touch hold`);
     const ran = site.run(

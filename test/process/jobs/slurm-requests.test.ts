@@ -1,4 +1,7 @@
-/** What a real Slurm makes of the requests of `submit`. unit/jobs/slurm.test.ts has the many variants. */
+/**
+ * Tests how a real Slurm handles the resource requests of `submit`. unit/jobs/slurm.test.ts covers
+ * the many variants.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -43,7 +46,7 @@ test(
       'one with the memory, and one without',
     );
 
-    // The first line begins the submission, and the others repeat or change it.
+    // The first command creates the submission, and the others repeat or change it.
     for (const [options, memory, isWarned] of [
       ['--account plain', '500M', true],
       ['--account plain', '500M', false],

@@ -1,4 +1,7 @@
-/** A real Slurm and its squeue: the signals of the early warning do not end a long command. */
+/**
+ * Tests, with a real Slurm and squeue, that the warning signals sent before a time limit do not
+ * terminate a long-running command.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -20,7 +23,8 @@ const runningJob = async (t: TestContext) => {
     `--wrap=exec flockstep run --workers 1 --shutdown-grace 60 --output ${output} -- ${command}`,
   ]);
   await waitUntil(() => existsSync(began), 'the command to begin');
-  // What --signal=B:TERM@120 does, without waiting for a limit, which counts in minutes.
+  // Sends the same signals as --signal=B:TERM@120. This avoids waiting for a real time limit, which
+  // Slurm measures in minutes.
   const warn = async (): Promise<void> => {
     for (const signal of ['CONT', 'TERM']) {
       const sent = await cluster.command('scancel', ['--batch', `--signal=${signal}`, job]);

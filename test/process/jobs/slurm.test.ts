@@ -1,6 +1,6 @@
 /**
- * A real Slurm, with the scripts of docs/examples/slurm as they stand: one job over two node
- * daemons; scancel and a time limit that comes near; an array whose elements find each other.
+ * Runs the unmodified scripts from docs/examples/slurm on a real Slurm. Covers a job on two nodes,
+ * scancel, an approaching time limit, and a job array whose elements join each other.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -15,17 +15,20 @@ import { waitUntil } from '../../support/wait.ts';
 import { skipUnlessLong } from '../../support/long.ts';
 
 const NODES = 2;
-/** Positions of the puzzle of docs/demo that can be reached. */
+/** The number of reachable positions in the docs/demo puzzle. */
 const REACHABLE = 360;
 const demo = join(repository, 'docs/demo');
-/** For what is about stopping and going on: fewer items. From the tenth on, they wait while `hold` exists. */
+/**
+ * The size of the smaller job used to test stopping and resuming. From the tenth item on, commands
+ * wait while the file `hold` exists.
+ */
 const ITEMS = 60;
 const script = (name: string): string => join(repository, 'docs/examples/slurm', name);
 
 interface Site {
   readonly cluster: SlurmCluster;
   readonly output: string;
-  /** Corpus, output and command, as the scripts take them. */
+  /** The scripts' arguments: the corpus, the output directory and the command. */
   readonly exploration: readonly string[];
   readonly plain: readonly string[];
   readonly hold: string;
@@ -62,7 +65,8 @@ const setUp = async (context: TestContext): Promise<Site> => {
     hold: place('hold'),
     witnessed: () => readFileSync(place('witness'), 'utf8').split('\n').slice(0, -1),
     report: (name) => {
-      // One, also of a job whose masters are all asked to stop: that of the root at the end.
+      // There must be exactly one report, even if all masters were asked to stop. The master that
+      // is root at the end prints it.
       const reports = readFileSync(place(name), 'utf8').trimEnd().split('\n');
       assert.equal(reports.length, 1, name);
       const value: unknown = JSON.parse(reports[0] ?? '');
@@ -85,7 +89,7 @@ const oneJob = (work: readonly string[]): string[] => [
 const nodesOf = (witnessed: readonly string[]): string[] =>
   [...new Set(witnessed.map((line) => line.split(' ')[0] ?? ''))].toSorted();
 
-// Each test has a Slurm of its own, and mostly waits for it.
+// Each test starts its own Slurm and spends most of its time waiting, so they run concurrently.
 describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => {
   test('one-job.sh completes a job on two nodes and leaves the queue empty', async (context) => {
     const site = await setUp(context);
@@ -159,7 +163,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
     assert.deepEqual((JSON.parse(held.stdout) as { leases: unknown[] }).leases, [], held.stderr);
   });
 
-  // slurm-events.test.ts also lets this script requeue itself.
+  // Skipped by default, because slurm-events.test.ts also tests that this script requeues itself.
   test(
     'one-job.sh requeues itself before its time limit and resumes the job',
     { skip: skipUnlessLong },
@@ -167,7 +171,7 @@ describe('the example scripts', { skip: missingSlurm(), concurrency: 4 }, () => 
       const site = await setUp(context);
       const { cluster } = site;
       writeFileSync(site.hold, '');
-      // Slurm's own limit counts in minutes.
+      // Use FLOCKSTEP_MAX_TIME, because Slurm's own time limit cannot be less than a minute.
       const job = await cluster.submit(
         oneJob(site.plain).with(0, '--export=ALL,FLOCKSTEP_MAX_TIME=40,FLOCKSTEP_WORKERS=1'),
       );

@@ -1,4 +1,7 @@
-/** A step waits for an earlier run that a script has started just before it, and ignores other runs. */
+/**
+ * Tests that a step waits for an upstream run that a script started just before it, and ignores
+ * unrelated runs.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +12,10 @@ import { flockstep } from '../cli-helpers.ts';
 import { Shell } from '../pipeline-helpers.ts';
 import { missingPrograms } from '../targets/support.ts';
 
-/** The earlier run stays in its shell until the step says that it waits, or has ended. */
+/**
+ * The upstream run is suspended before it executes flockstep. It continues once the step reports
+ * that it is waiting, or exits.
+ */
 const SCRIPT = `
 FLOCKSTEP_OUTPUT=a sh -c 'kill -STOP $$; exec "$@"' sh "$@" run -- echo ::: new &
 earlier=$!

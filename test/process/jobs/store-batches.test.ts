@@ -1,4 +1,7 @@
-/** What `gc` keeps, and what a retired job lists, if several batches or jobs have used one output directory. */
+/**
+ * Tests what `gc` retains, and which results a retired job lists, when several input batches or
+ * jobs have used one output directory.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test, type TestContext } from 'node:test';

@@ -1,7 +1,8 @@
 /**
- * Seeded histories of a job's store, on real files of one host: runs, edits, purges, damage, copies,
- * and `gc`, which is killed or stalls while a whole run takes place. A kill is imitated: every later
- * change of a file fails. Stale caches are not modelled.
+ * Applies seeded random sequences of events to a job's stored results, using real files on one
+ * host. The events are runs, edits, purges, damage, copies and `gc`, which may be killed or may
+ * stall for an entire run. A kill is simulated by failing every subsequent file modification. Stale
+ * caches are not modelled.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -34,12 +35,15 @@ const killedAt =
     if (call >= last) throw new Killed();
   };
 
-/** Resolves to false if `gc` has ended before that call. */
+/**
+ * Stalls `gc` at file operation number `at` while a whole run takes place. Returns false if `gc`
+ * finished before reaching that operation.
+ */
 const stallBesideRun = async (world: StoreWorld, option: Option, at: number): Promise<boolean> => {
   let hasRun = false;
   const outcome = await world.gc(option, async (call) => {
     if (call !== at) return;
-    // The run needs exactly the files that gc has decided to remove.
+    // Make the run need exactly the files that gc has decided to remove.
     if (option === 'replaced') world.salt = 1 - world.salt;
     await world.run('--rerun', 'all');
     hasRun = true;
@@ -51,7 +55,10 @@ const stallBesideRun = async (world: StoreWorld, option: Option, at: number): Pr
   return true;
 };
 
-/** Without freed items, the advised run repeats exactly those that the export lacks. */
+/**
+ * Performs the rerun that the export suggests. Unless `gc` has freed some results, it must repeat
+ * exactly the items missing from the export.
+ */
 const followAdvice = async (world: StoreWorld): Promise<void> => {
   const { lacking, stderr } = await world.export();
   if (lacking.length === 0) return;
@@ -106,16 +113,16 @@ const history = async (seed: number): Promise<void> => {
   await world.run();
   for (let count = 0; count < EVENTS; count++) {
     await pick(Object.values(events))();
-    // An export marks damage, which must also be left unnoticed at times.
+    // An export flags damaged files. Skip it sometimes, so that undetected damage is tested too.
     if (pick([true, false])) await world.export();
   }
   await followAdvice(world);
   world.remove();
 };
 
-/** Together, the seeds 2 and 3 draw every event, and have both forms of results. */
+/** Together, seeds 2 and 3 cover every event and both result formats. */
 const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 2, 1);
-/** The short form kills `gc` at every third call. */
+/** Kill `gc` at every third file operation, or at every one with FLOCKSTEP_TEST_LONG=1. */
 const KILL_STEP = isLong ? 1 : 3;
 
 for (let seed = FIRST_SEED; seed < FIRST_SEED + amount('FLOCKSTEP_STORE_SEEDS', 2, 300); seed++)

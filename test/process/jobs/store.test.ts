@@ -1,4 +1,7 @@
-/** Lost, damaged and freed results through the command line. store-model.test.ts has their interplay. */
+/**
+ * Tests lost, damaged and freed results through the CLI. store-model.test.ts tests how they
+ * interact.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -19,7 +22,10 @@ import { command } from '../../support/command.ts';
 const project = (context: TestContext) => {
   const cwd = mkdtempSync(join(tmpdir(), 'flockstep-store-'));
   context.after(() => rmSync(cwd, { recursive: true, force: true }));
-  /** `line` is split at spaces, and its word SCRIPT stands for `script`. */
+  /**
+   * Runs flockstep and asserts its exit status. `line` is split at spaces, and the word SCRIPT
+   * expands to `-- sh -c` followed by `script`.
+   */
   const expect = async (status: number, line: string, script?: string) => {
     const words = line
       .split(' ')
@@ -88,7 +94,7 @@ test('an export restores deleted files, reports edited ones and survives a faile
   sh('find e -type f -delete');
   await expect(0, 'results o --export e');
   sh('echo Ann >e/ann/f');
-  // The first export leaves the item out, and must not make the change look old.
+  // This export omits the item. It must not prevent later exports from reporting the edit.
   await expect(0, 'results o --failed --export e');
   for (const line of ['results o --export e', 'run --quiet --output o --export e SCRIPT ::: ann'])
     assert.match((await expect(0, line, WRITE)).stderr, /you changed.*e\/ann\/f/);
@@ -162,7 +168,8 @@ test('gc keeps the files of a committed but unpublished result and removes uncom
   await expect(69, 'run --output o SCRIPT ::: ann', script);
   sh('rm -r o/results o/.flockstep-stage/*');
   sh(`mkdir -p o/files/00; echo uncommitted >o/files/00/${'0'.repeat(64)}`);
-  // Another job may be about to commit that content.
+  // Simulate another job's staging directory. That job might be about to commit the unreferenced
+  // file.
   const other = 'f'.repeat(12);
   sh(`mkdir -p o/.flockstep-stage/aa/${'a'.repeat(64)}-1.${other}`);
   assert.match((await expect(69, 'gc o --replaced --yes')).stderr, /another job may be running/);
@@ -280,7 +287,7 @@ test("a rerun that produces an identical file refreshes the stored file's modifi
   const { expect, sh } = project(context);
   await expect(0, 'run --output o SCRIPT ::: ann', WRITE);
   sh('find o/files -type f -exec touch -d "13 days ago" {} +');
-  // The later and narrower value must not undo the first.
+  // The later `--rerun changed` must not override `--rerun all`.
   await expect(0, 'run --rerun all --rerun changed --output o SCRIPT ::: ann', WRITE);
   assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
 });
@@ -322,7 +329,8 @@ test('raising --max-output marks only truncated results as lost, even in an inde
   await run('--max-output 1M --rerun changed');
   assert.equal(sh('cat ran'), '9999');
 
-  // No listing shows an emptied record, so the step that finds it must see to the advised run.
+  // A directory listing cannot reveal an emptied record. The step that discovers it must therefore
+  // flag it, so that the suggested rerun works.
   sh(`: >$(grep -rl '"name":"7"' o/results); : >ran`);
   const gather = 'run --from o --gather --output g -- true';
   assert.match((await expect(0, `run --dry-run ${gather.slice(4)}`)).stderr, /verify o --contents/);

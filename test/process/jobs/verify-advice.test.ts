@@ -1,4 +1,7 @@
-/** `verify --contents` advises only what mends a result that the last run has not named. */
+/**
+ * Tests that `verify --contents` gives only advice that works for results outside the latest run's
+ * selection.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

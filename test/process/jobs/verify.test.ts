@@ -1,4 +1,4 @@
-/** `flockstep verify`: a finished job holds, and each kind of tampering is named. */
+/** Tests that `flockstep verify` accepts an intact job and reports each kind of tampering. */
 import assert from 'node:assert/strict';
 import {
   copyFileSync,
@@ -24,12 +24,12 @@ import { flockstep } from '../cli-helpers.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { command } from '../../support/command.ts';
 
-/** A finished job of two views, made once; each test tampers with a copy of its own. */
+/** A finished job with two views. It is created once, and each test tampers with its own copy. */
 interface Job {
   readonly dir: string;
   readonly output: string;
   readonly epoch: string;
-  /** Path below the epoch's state root. */
+  /** Resolves a path relative to the job's epoch directory. */
   readonly state: (path: string) => string;
 }
 
@@ -42,7 +42,7 @@ const jobAt = (root: string): Job => {
 
 type Fields = Record<string, unknown>;
 
-/** Changes a record and seals it again: only what it says is wrong, not its digest. */
+/** Modifies a record and recomputes its digest, so that only its content is wrong. */
 const rewrite = (path: string, change: (record: Fields) => Fields): void => {
   const { digest: _digest, ...record } = JSON.parse(readFileSync(path, 'utf8')) as Fields;
   writeFileSync(path, sealRecord(change(record)));
@@ -57,7 +57,10 @@ const resultsIn = ({ output }: Job): string[] =>
 
 const firstResult = (job: Job): string => join(job.output, resultsIn(job)[0] ?? '');
 
-/** The highest transaction of the first shard that has some. */
+/**
+ * Finds the first shard with at least four transactions, and returns their directory and the
+ * highest number.
+ */
 const busyShard = (job: Job): { readonly folder: string; readonly highest: number } => {
   for (const shard of readdirSync(job.state('ledger')).sort()) {
     const [segment = ''] = readdirSync(job.state(`ledger/${shard}`));
@@ -243,7 +246,7 @@ describe('verify', () => {
     };
     for (let index = 0; index < 8; index++) writeFileSync(join(input, `${index}`), `${index}\n`);
     await run();
-    // A second view, with something new to do.
+    // Run again with new inputs, to create a second view.
     for (let index = 8; index < 16; index++) writeFileSync(join(input, `${index}`), `${index}\n`);
     await run();
   });
@@ -296,7 +299,7 @@ describe('verify', () => {
       ended.stdout,
       /out\/results\/.*: is missing, but the ledger records the item as done/,
     );
-    // Without the output directory nothing is said about it.
+    // Without --output, `verify` does not check the output directory.
     assert.equal((await command(['verify', job.dir])).status, 0);
   });
 

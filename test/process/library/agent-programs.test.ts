@@ -1,4 +1,6 @@
-/** Programs in Python and JavaScript that publish again, fail, fork and die, with a real agent. */
+/**
+ * Tests Python and JavaScript programs that republish items, fail, fork or die, with a real agent.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +30,10 @@ const programsIn = (context: TestContext) => {
   return {
     run,
     output,
-    /** Returns once the agent has ended too, because that shares the standard error. */
+    /**
+     * Runs a Python program. This also waits for the agent to exit, because the agent inherits the
+     * standard error pipe.
+     */
     python: (text: string, status = 0): string => {
       writeFileSync(join(root, 'program.py'), PYTHON + text);
       const ran = run('python3 -B program.py; exit $?', status);
@@ -126,7 +131,8 @@ print(m.exit_code, end="")`);
     assert.equal(publish('one'), '0');
     assert.deepEqual(await current(), ['one']);
     python('with member() as m: m.publish("p", "left for the next run")');
-    // An input option begins a new selection, which must keep the order.
+    // An input option starts a new selection, in which the most recently published version must
+    // remain current.
     run('mkdir none');
     python('with member(input="none") as m:\n  for item in m.items(): item.complete(item.read())');
     assert.deepEqual(await current(), ['left for the next run']);
@@ -137,7 +143,8 @@ print(m.exit_code, end="")`);
   },
 );
 
-// Python's handlers do not run in a fork by C code. Behind a wrapper, the agent's parent lives on.
+// A fork from C code bypasses Python's fork handlers. With a wrapper script, the agent's parent
+// process outlives the program.
 for (const [how, fork, options] of [
   ['by C code', 'ctypes.PyDLL(None).fork()', ''],
   ['behind a wrapper', 'os.fork()', `command=["sh", "-c", 'flockstep "$@"; :', "sh"]`],

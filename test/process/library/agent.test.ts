@@ -1,4 +1,6 @@
-/** Agents of foreign programs: real processes on a real directory. */
+/**
+ * Tests the agent protocol that external programs use, with real processes and a real directory.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { createHash } from 'node:crypto';
@@ -69,12 +71,12 @@ test('each invalid request gets an error, and sixteen of them terminate the agen
   golden(context, await refusal('{"type":"claim","count":1,"more":2}'));
   golden(context, await refusal('{"type":"claim","count":1, "count":2}'));
   golden(context, await refusal('x'.repeat(3 * 1024 * 1024)));
-  // What stands around them is taken.
+  // Valid requests between the malformed lines are still accepted.
   const published = await agent.ask({ type: 'publish', name: null, content: 'between' });
   assert.equal(published.type, 'published');
   agent.say({ type: 'claim', count: 1 });
   const { item, token } = await agent.next('item');
-  // A request that cannot be granted is no bad line.
+  // A well-formed request that is denied does not count as a malformed line.
   agent.say({ type: 'complete', item, token: token + 1 });
   assert.equal((await agent.next('error')).code, 'E_LEASE');
   agent.say({ type: 'complete', item, token });
@@ -117,7 +119,7 @@ test('an agent exits when its program stops reading, and the other agent finishe
   second.say({ type: 'claim', count: 1 });
   const held = await second.next('item');
   second.child.stdout?.destroy();
-  // Whatever it writes next fails.
+  // Provoke a response, which the agent will fail to write.
   second.line('no request');
   assert.equal(await second.ended, 75, second.words);
   const done = await workOff(first);
@@ -150,7 +152,7 @@ test('the job waits for a program that may still publish', async (context) => {
   const [agent, feeder] = await startAgents(context, fixture, 2);
   assert.ok(agent !== undefined && feeder !== undefined);
   agent.say({ type: 'claim', count: 1 });
-  // Nothing is left anywhere, and the other one claims nothing: it holds the job open.
+  // No items are left, but the feeder has not asked for any, so it keeps the job open.
   await new Promise((wake) => setTimeout(wake, 1500));
   assert.ok(!agent.has('ended'));
   const path = join(fixture.path, 'late');

@@ -1,4 +1,4 @@
-/** A dry run counts the items and the refused inputs that the run has. */
+/** Tests that a dry run reports the same numbers of items and rejected inputs as the real run. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +11,9 @@ import { put } from '../../unit/support/inputs.ts';
 import { partsOf, zipOf } from '../../unit/support/workbook.ts';
 import { reportIn } from '../cli-helpers.ts';
 
-/** A dry run describes ten items, so it only counts the last of these. */
+/**
+ * More than ten files, because a dry run describes the first ten items and only counts the rest.
+ */
 const NAMES = Array.from('abcdefghijkl', (letter) => `in/${letter}.txt`);
 
 const FILES = {
@@ -29,7 +31,9 @@ const sheet = (...rows: string[]): string =>
   `<worksheet><sheetData>${rows.join('')}</sheetData></worksheet>`;
 const SHEETS = { one: sheet(row(1)), two: sheet(row(1), row(2, 'hidden="1"'), row(3)) };
 
-/** The job, its line, and its numbers of items and of refused inputs. */
+/**
+ * Each case has a job name, a command line, and the expected numbers of items and rejected inputs.
+ */
 const LINES: readonly (readonly [string, string, number, number])[] = [
   ['files', '--input in --include *.txt --exclude a.* --max-item-bytes 20 -- true {}', 11, 1],
   ['listed', '--input list --null --rehash --with lines -- true {} {1} ::: x y', 4, 1],
@@ -47,7 +51,10 @@ const LINES: readonly (readonly [string, string, number, number])[] = [
   ['all', '--from book --gather -- true {}', 1, 0],
 ];
 
-/** The first two depend on contents, which the dry run of a new job does not read. */
+/**
+ * Options that LINES does not cover. The first two depend on file contents, which a dry run of a
+ * new job does not read.
+ */
 const NOT_COMPARED = ['feedback', 'once-per-content', 'placeholder', 'workdir', 'dry-run'];
 
 test('the dry-run count tests cover every input option', () => {

@@ -1,4 +1,7 @@
-/** However a master ends, the program around it exits by itself, and no timer of the master is left. */
+/**
+ * Tests that however a master ends, it leaves no timers behind and the program that embeds it exits
+ * by itself.
+ */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

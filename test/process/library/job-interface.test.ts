@@ -1,4 +1,4 @@
-/** `openJob` and `submit`, on a real master and with an imitated Slurm. */
+/** Tests the library's `openJob` and `submit` with a real master and a fake Slurm. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

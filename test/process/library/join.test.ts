@@ -1,4 +1,7 @@
-/** The library's members: coordination in a process of its own, on a real directory. */
+/**
+ * Tests group members created with the library's `join`, on a real directory. Each coordinates
+ * through a separate agent process.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join as joinPath } from 'node:path';
@@ -95,7 +98,7 @@ test('a program that blocks its event loop for longer than the TTL stays a membe
   assert.ok(first !== undefined && second !== undefined);
   const item = await first.claim();
   assert.ok(item !== null);
-  // Neither this member's heartbeats nor the other one's come from this thread.
+  // Blocking this thread must be harmless, because both members' heartbeats come from their agents.
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, blockedMs);
   assert.equal(await item.complete(), 'published');
   assert.deepEqual(
@@ -172,7 +175,8 @@ test('two members allreduce 20 MB arrays, and gc removes an unread value file', 
     clusters.map((each) => each.allreduce<Float64Array>(numbers(each.rank + 1), add)),
   );
   for (const sum of sums) assert.deepEqual(sum, numbers(3));
-  // A message of this size is too large for a register, so it needs a mailbox.
+  // This message is too large for the sender's state file (its register), so it goes through a
+  // mailbox directory.
   await clusters[0]?.communicator().send(1, 0, 'x'.repeat(20_000));
   const dir = joinPath(fixture.path, 'coordination');
   const [id, epoch] = [clusters[0]?.id, clusters[0]?.epoch ?? ''];
@@ -222,7 +226,7 @@ test('calls are typed by their procedures, and an await using declaration closes
 
 test('members take rank and size from a launcher unless their options override them', async (context) => {
   const under = (variables: Record<string, string>, options: JoinOptions): Promise<Cluster> => {
-    // `join` starts its agent before it returns.
+    // `join` starts its agent synchronously, so the variables can be removed as soon as it returns.
     Object.assign(process.env, variables);
     const joined = join(options);
     for (const name of Object.keys(variables)) delete process.env[name];

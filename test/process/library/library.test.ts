@@ -1,4 +1,4 @@
-/** The package as its users import it: by name, in their own process. */
+/** Tests the library as users load it: imported by package name into their own process. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -6,7 +6,7 @@ import type * as Library from '../../../src/index.ts';
 import { makeFixture } from '../cli-helpers.ts';
 
 test("runMaster runs in the caller's process, installs no signal handlers and returns its outcome", async (t) => {
-  // By the package's own name, so that what `exports` says is what is tested.
+  // Import by package name, to exercise the `exports` map in package.json.
   const name: string = 'flockstep';
   const { openHost, runMaster, reportOf, isReport, silentLog } = (await import(
     name

@@ -1,4 +1,4 @@
-/** Maps on a real directory: what the same program finds when it runs again. */
+/** Tests which results of `map` are reused when the same program runs again on a real directory. */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,10 @@ import { repository } from '../targets/support.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, index) => index);
 
-/** One run of a program with one member, which lets the job end. Resolves to its notices too. */
+/**
+ * Runs a program with one member until the job ends. Returns its result and the notices about
+ * reused results.
+ */
 const run = async <T>(directory: string, program: (member: Cluster) => Promise<T>) => {
   const notices: string[] = [];
   const onEvent = (event: ClusterEvent): void => {

@@ -1,4 +1,7 @@
-/** The threads of a real agent, and what a program is told under a limit that is too low. */
+/**
+ * Tests a real agent's thread count, and the error that a program gets when the process limit is
+ * too low.
+ */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,7 +23,8 @@ import { projectRoot } from '../../tidy/files.ts';
 
 test('an agent enlarges its own thread pool when the job is not on a local disk @gate', async (context) => {
   const cwd = temporaryDirectory(context);
-  // /proc is no local disk. The agent opens nothing before its client joins.
+  // /proc does not count as a local disk, so the agent chooses a large pool. It opens no files
+  // there until its client joins.
   const words = ['--join', '--output', '/proc/out'];
   const size = agentPoolVariables(words)['UV_THREADPOOL_SIZE'];
   if (size !== '64') return context.skip('the pool is smaller under these limits');
@@ -47,7 +51,10 @@ try:
 except FlockstepError as error:
     print(error.code, error)`;
 
-/** Root has no limit on processes. No other test runs as this user. */
+/**
+ * Runs a program under `ulimit -u` and returns its output. The root user is exempt from that limit,
+ * so switch to a user ID reserved for process limit tests.
+ */
 const printedUnder = (context: TestContext, limit: number, ...program: string[]): string => {
   const cwd = temporaryDirectory(context);
   chmodSync(cwd, 0o777);

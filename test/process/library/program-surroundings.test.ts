@@ -1,4 +1,7 @@
-/** What else runs in and beside a program: preloaded modules, fake timers and a second copy. */
+/**
+ * Tests flockstep in programs that use preloaded modules, fake timers or a second copy of the
+ * package.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

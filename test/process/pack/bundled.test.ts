@@ -1,4 +1,4 @@
-/** A program that imports the packed package, after esbuild has bundled it. */
+/** Tests a program that imports the packed npm package and is then bundled with esbuild. */
 import assert from 'node:assert/strict';
 import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +9,10 @@ import { imitateSlurm } from '../imitated-slurm.ts';
 import { npm, run } from '../installed-helpers.ts';
 import { repository } from '../targets/support.ts';
 
-/** It reaches the addon, the package's programs, and dependencies that are loaded on demand. */
+/**
+ * This program exercises the native addon, the package's executables and its lazily loaded
+ * dependencies.
+ */
 const PROGRAM = `
 import { defineProcedure, isFlockstepError, join, openHost, runMaster, submit } from 'flockstep';
 import { startCluster } from 'flockstep/testing';
@@ -41,7 +44,10 @@ const outcomes = (withFiles: string): string =>
   `join ${withFiles}\nsubmit ${withFiles}\nopenHost ${withFiles}\n` +
   'defineProcedure works\nstartCluster works\n';
 
-/** Unpacks the package in a new project. Only the package itself can find its dependencies. */
+/**
+ * Unpacks the package into a new project. Its dependencies can be resolved only from inside the
+ * package.
+ */
 const makeProject = (root: string): string => {
   const project = join(root, 'project');
   const installed = join(project, 'node_modules/flockstep');

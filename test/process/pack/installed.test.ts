@@ -1,4 +1,4 @@
-/** The package as its users have it: packed, installed outside this checkout, and put to work. */
+/** Tests the npm package as users get it: packed, and installed outside this checkout. */
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -28,7 +28,7 @@ const skip = missingRegistry(join(shared, 'cache'));
 
 const lastLine = (text: string): string => text.trim().split('\n').at(-1) ?? '';
 
-/** The build of this checkout. */
+/** A tarball of this checkout's build. */
 const tarball = join(
   shared,
   lastLine(npm(repository, 'pack', '--ignore-scripts', '--pack-destination', shared)),
@@ -38,8 +38,9 @@ const filesIn = (archive: string): string[] =>
   run(shared, 'tar', '-tzf', archive).split('\n').toSorted();
 
 /**
- * Each of these treats git URLs and scripts in its own way. The short form has the two steps apart:
- * `npm ci` has built this checkout, and `npm pack` has packed it.
+ * These npm versions handle git URLs and lifecycle scripts differently. They are tested only with
+ * FLOCKSTEP_TEST_LONG=1. Otherwise, building and packing are covered separately, by `npm ci` and
+ * `npm pack` in this checkout.
  */
 const NPM_VERSIONS = ['11', '12'];
 
@@ -85,7 +86,7 @@ test(
   },
 );
 
-/** `.ci/run --all` installs the current long-term release of Node there. */
+/** `.ci/run --all` installs the current LTS release of Node under this prefix. */
 const otherNode = process.env['FLOCKSTEP_TEST_NODE_PREFIX'];
 
 test(
@@ -113,7 +114,8 @@ test(
     for (const reader of ['status', 'results', 'verify', 'report'])
       withNode(root, command, reader, 'out');
 
-    // Releases of Node differ in the group, mode and time that they give to a copy.
+    // Node releases differ in the group, mode and modification time that they give to a copied
+    // file.
     const group = process.geteuid?.() === 0 ? 4242 : (process.getegid?.() ?? 0);
     run(root, 'install', '-d', '-m', '2770', '-g', `${group}`, 'team');
     const script = `cd {out}; seq 400000 | tee large; echo {} >small; chmod 640 *; touch -d @1000 *`;
@@ -133,7 +135,7 @@ test(
   },
 );
 
-/** Code blocks of the pages that are about programs. */
+/** The TypeScript examples from the manual's programming pages. */
 const examples = ['how-to/typescript.md', 'how-to/without-mpi.md', 'reference/calls.md'].flatMap(
   (page) =>
     [
@@ -143,7 +145,7 @@ const examples = ['how-to/typescript.md', 'how-to/without-mpi.md', 'reference/ca
     ].map((match) => match[1] ?? ''),
 );
 
-/** A project's own compiler, as strict as it gets. */
+/** Compiles the project with the strictest settings that a user might have. */
 const compile = (project: string): void => {
   const compilerOptions = {
     target: 'es2023',
@@ -166,7 +168,7 @@ test(
   { skip },
   (context) => {
     const root = temporaryDirectory(context);
-    // The other tests show that npm compiles the addon.
+    // Copy the native addon instead of building it. The other tests check that npm can compile it.
     const project = projectWith(root, tarball, (cwd, ...words) =>
       npm(cwd, ...words, '--ignore-scripts'),
     );
@@ -181,7 +183,7 @@ test(
     for (const [index, text] of examples.entries())
       writeFileSync(join(project, `example${index}.ts`), text.replaceAll('/shared/', `${place}/`));
     compile(project);
-    // The whole programs that need no batch system, in the order of the pages.
+    // Run the examples that are complete programs and need no batch system, in page order.
     const whole = examples.flatMap((text, index) =>
       /^(await|const|for) /m.test(text) && !/await (submit|openJob)\(/.test(text) ? [index] : [],
     );

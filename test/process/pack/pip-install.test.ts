@@ -1,4 +1,7 @@
-/** pip builds the package from its sources. A whole build takes a minute, so only the long form has one. */
+/**
+ * Tests that pip can build the package from source. A full build takes a minute, so it runs only
+ * with FLOCKSTEP_TEST_LONG=1.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** The standalone archive on an imitated host without Node, Python or a compiler. */
+/** Tests the standalone archive on a simulated host without Node, Python or a compiler. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {
@@ -34,7 +34,7 @@ test(
     const root = temporaryDirectory(context);
     chmodSync(root, 0o777);
     const packer = join(repository, 'dist/test/tools/pack/standalone.js');
-    // Node is large, and the test does not need it well compressed.
+    // Use the fastest compression, because the Node binary is large.
     const env = { ...process.env, GZIP: '-1' };
     const said = execFileSync(process.execPath, [packer, root], { encoding: 'utf8', env });
     const [archive = '', requirements = ''] = said.split('\n');

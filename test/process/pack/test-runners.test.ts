@@ -1,4 +1,7 @@
-/** Runs one suite against the installed package under each test runner, with the setups of the guide. */
+/**
+ * Runs the same suite against the installed package under each test runner, configured as the
+ * testing guide describes.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +11,7 @@ import { repository } from '../targets/support.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 const PACKAGES = ['jest@30', 'vitest@4', 'esbuild'];
-/** A code block of the guide that starts with the name of its file. */
+/** Matches a code block in the guide whose first line is a comment with a file name. */
 const SETUP_FILE = /^```js\n\/\/ (\S+)\n(.*?)^```/gms;
 
 const JEST = ['node_modules/jest/bin/jest.js', '--json', '--cacheDirectory=cache'];
@@ -24,7 +27,8 @@ interface Runner {
 const RUNNERS: Readonly<Record<string, Runner>> = {
   'node:test': {
     extension: 'mjs',
-    // Its mocks replace the exports of node:timers too, so the guide says to import the package first.
+    // node:test's fake timers also replace the exports of node:timers, so the guide advises
+    // importing the package first.
     header: "import { mock, test } from 'node:test'; import 'flockstep/testing';",
     fakeTimers: 'mock.timers.enable();',
     nodeArguments: ['--test', '--test-reporter=tap'],
@@ -49,7 +53,10 @@ const RUNNERS: Readonly<Record<string, Runner>> = {
   },
 };
 
-/** Unless the header imports the package, timers are faked before it loads, as by a setup file. */
+/**
+ * Returns the source of a test file. Unless the header imports the package, timers are faked before
+ * the package loads, as a setup file would do.
+ */
 const sourceOf = ({ extension, header, fakeTimers }: Runner, timers: 'real' | 'fake'): string => {
   const load = extension === 'cjs' ? 'require' : 'await import';
   return `${header}

@@ -1,4 +1,7 @@
-/** The wheel in a fresh virtual environment, on an imitated host without Node or a compiler, and on Slurm. */
+/**
+ * Tests the wheel in a fresh virtual environment, both on a simulated host without Node or a
+ * compiler and on Slurm.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -12,7 +15,7 @@ import { builtWheel, installCommand, whyNoWheel } from '../wheel-helpers.ts';
 
 const onBareHost = bareHost({ hasPython: true });
 
-/** pip does not compare the files with RECORD. */
+/** Checks the wheel's files against its RECORD manifest, which pip does not do. */
 const CHECK = `
 import base64, csv, email, hashlib, sys, zipfile
 wheel = zipfile.ZipFile(sys.argv[1])

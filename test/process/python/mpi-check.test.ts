@@ -10,7 +10,7 @@ import { tagIf } from '../../support/tags.ts';
 
 const PROGRAMS = programNamed('checked.py');
 
-/** By the first word of a program's name. */
+/** The expected report for each program, keyed by the first word of its name. */
 const REPORTS = new Map([
   ['buffering', /block only because of --check/],
   ['changed', /a buffer changes while a nonblocking operation uses it/],
@@ -33,7 +33,10 @@ const REPORTS = new Map([
   ['pkl5', /irecv is called on a communicator of mpi4py.util.pkl5/],
 ]);
 
-/** The numbers of the marked lines of each function that has any. */
+/**
+ * Maps function names to the numbers of their lines that end in `# here`. Functions without such
+ * lines are omitted.
+ */
 const markedLines = (): Map<string, number[]> => {
   const marked = new Map<string, number[]>();
   let name = '';

@@ -14,7 +14,7 @@ const CHECKPOINT = 'checkpoint [0, 1]\n';
 const run = (context: TestContext, masters: number, ranks: number, ...words: string[]) =>
   launch(context, masters, ['-n', `${ranks}`, ENDINGS, ...words]).ended;
 
-/** In the script, `"$@"` runs the programs' file. */
+/** Runs each rank through a shell script, in which `"$@"` runs endings.py. */
 const wrapped = (context: TestContext, ranks: number, script: string) => {
   const shell = ['sh', '-c', `export MASTER=$PPID; ${script}`, 'sh', PYTHON, ENDINGS];
   return launch(context, 1, ['-n', `${ranks}`, ...shell]).ended;
@@ -37,7 +37,7 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
       assert.deepEqual([statuses, stdout], [[status, status], CHECKPOINT], stderr);
     });
 
-  // `timeout` makes a process group of its own.
+  // `timeout` is a distinct case because it creates its own process group.
   for (const [signal, status, prefix] of [
     ['SIGUSR2', 0, ''],
     ['SIGTERM', 143, 'timeout -s KILL 200'],

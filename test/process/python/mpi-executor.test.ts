@@ -1,4 +1,4 @@
-/** MPIPoolExecutor with real processes. python/mpi/executor.py has the checks. */
+/** Tests MPIPoolExecutor with real processes. The assertions are in python/mpi/executor.py. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { describe, test, type TestContext } from 'node:test';

@@ -1,4 +1,7 @@
-/** What the random programs do not reach of datatypes, requests and attributes. */
+/**
+ * Tests the features of MPI datatypes, requests and attributes that the random programs in
+ * mpi-random.test.ts do not cover.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { missingNumpy } from '../../support/python.ts';

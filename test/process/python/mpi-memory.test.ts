@@ -1,4 +1,7 @@
-/** Large and waiting messages of flockstep.mpi. python/mpi/large.py has the ranks' checks. */
+/**
+ * Tests large and queued messages in flockstep.mpi. The ranks' assertions are in
+ * python/mpi/large.py.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { launch, programNamed } from '../mpi-helpers.ts';

@@ -1,6 +1,8 @@
 /**
- * Runs the same shell lines with Open MPI and after `--env`, and compares the exit status and the
- * files that are left. Ranks write their variables to files. The manual lists every difference.
+ * Runs the same shell commands with Open MPI's mpiexec and with the replacement that
+ * `flockstep.mpi --env` provides, then compares the exit statuses and the resulting files. Ranks
+ * write their environment variables to files, so these are compared too. The manual must list every
+ * difference.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -23,7 +25,10 @@ const PROGRAM = '"$PYTHON" "$PROGRAM"';
 const TWO_RANKS = `mpiexec -n 2 ${PROGRAM}`;
 const SIGNALLED = `LAUNCHER_PID=$$ exec ${TWO_RANKS} signalled`;
 
-/** The status and the number of files show that a line has not failed on both sides alike. */
+/**
+ * Commands that must behave the same in both implementations. The expected status and file count
+ * catch a command that fails identically in both.
+ */
 const ALIKE: Record<string, readonly [line: string, status: number, files: number]> = {
   'variables, arguments, input and exit handlers': [
     `echo typed | mpirun -np 2 --mca mca_base_env_list GIVEN=1 --bind-to none ${PROGRAM} surroundings -n 'a b' ''`,
@@ -65,7 +70,7 @@ const oneRankWrites = (words: string): string => `mpiexec -n 1 sh -c 'printf %s 
 const ends = (status: number, files: Variables = {}): Outcome => ({ status, files });
 const WORK_ENDS = { WORK_SECONDS: '1' };
 
-/** The keys are the first column of the manual's table. */
+/** The known differences, keyed by the first column of the table in the manual. */
 const DIFFERENT: Record<string, Difference> = {
   '`PMI_RANK` and `PMI_SIZE`': {
     line: oneRankWrites('$PMI_RANK/$PMI_SIZE'),
@@ -117,14 +122,17 @@ const DIFFERENT: Record<string, Difference> = {
 const OPEN_MPI_SETTINGS = {
   OMPI_ALLOW_RUN_AS_ROOT: '1',
   OMPI_ALLOW_RUN_AS_ROOT_CONFIRM: '1',
-  // Spawned workers are reached by TCP, and the namespace has no other interface.
+  // Open MPI reaches spawned workers over TCP, and loopback is the only interface in the namespace.
   OMPI_MCA_btl_tcp_if_include: 'lo',
   OMPI_MCA_mpi_yield_when_idle: '1',
   OMPI_MCA_pml: 'ob1',
   OMPI_MCA_rmaps_base_oversubscribe: '1',
 };
 
-/** Compiling the package for each process would cost more than the programs do. */
+/**
+ * Share a bytecode cache, because compiling the package in each process would take longer than the
+ * programs themselves.
+ */
 const bytecode = mkdtempSync(join(tmpdir(), 'flockstep-bytecode-'));
 after(() => rmSync(bytecode, { recursive: true, force: true }));
 
@@ -141,7 +149,7 @@ const run = async (context: TestContext, script: string, variables: Variables) =
   mkdirSync(join(TMPDIR, 'work'));
   const shell = ['unshare', ...ISOLATED, 'bash', '-c', `cd work && ${script}`];
   const { status, stderr } = await start(context, [...inDirectory(TMPDIR), ...shell], {
-    // Open MPI names shared memory by process ids, which repeat in each namespace.
+    // Open MPI names shared memory files after process IDs, which are not unique across namespaces.
     OMPI_MCA_btl_vader_backing_directory: TMPDIR,
     PROGRAM: programNamed('launched.py'),
     PYTHON,

@@ -21,12 +21,12 @@ const underOpenMpi = async (context: TestContext, ranks: number, program: string
   const yielding = ['--mca', 'mpi_yield_when_idle', '1'];
   const words = ['unshare', ...ISOLATED, ...mpirun, ...yielding, PYTHON, '-B', ...program];
   const TMPDIR = temporaryDirectory(context);
-  // Open MPI names its shared memory by process ids, which are equal in two namespaces.
+  // Open MPI names shared memory files after process IDs, which are not unique across namespaces.
   const variables = {
     TMPDIR,
     OMPI_MCA_btl_vader_backing_directory: TMPDIR,
     OMPI_MCA_osc_sm_backing_directory: TMPDIR,
-    // Its default component for windows can abort on split communicators.
+    // Open MPI's default component for MPI windows can abort on split communicators.
     OMPI_MCA_osc: 'sm',
   };
   const { status, stdout, stderr } = await start(context, words, variables).ended;

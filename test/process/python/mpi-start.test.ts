@@ -1,4 +1,4 @@
-/** How flockstep.mpi starts its ranks, and what `--env` gives to a shell. */
+/** Tests how flockstep.mpi starts its ranks, and the shell environment that `--env` sets up. */
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -29,11 +29,14 @@ if total: print(total)
 `;
 const STEP = 'SLURM_JOB_ID=7 SLURM_STEP_ID=0 SLURM_NTASKS=2 SLURM_PROCID=1 SLURM_LOCALID=0';
 
-/** Compiling the package would be most of the cost of each process. */
+/** Share a bytecode cache, because compiling the package would dominate each process's run time. */
 const cache = mkdtempSync(join(tmpdir(), 'flockstep-bytecode-'));
 after(() => rmSync(cache, { recursive: true }));
 
-/** Runs `script` after the line for `--env`. There `$PY` cannot import flockstep, and `mpi` can. */
+/**
+ * Runs `script` in a shell that has evaluated the output of `--env`. In the script, `$PY` is a
+ * Python that cannot import flockstep, and `mpi` runs `python -m flockstep.mpi`.
+ */
 const shell = async (context: TestContext, script: string, files: Texts = {}) => {
   const directory = temporaryDirectory(context);
   mkdirSync(join(directory, 'bin'));

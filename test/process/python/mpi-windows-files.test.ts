@@ -1,4 +1,7 @@
-/** MPI.Win and MPI.File on one host. mpi/windows.py and mpi/files.py have the ranks' checks. */
+/**
+ * Tests MPI.Win and MPI.File on one host. The ranks' assertions are in mpi/windows.py and
+ * mpi/files.py.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** flockstep.mpi with real processes on one host. python/mpi/programs.py has the ranks' checks. */
+/**
+ * Tests flockstep.mpi with real processes on one host. The ranks' assertions are in
+ * python/mpi/programs.py.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

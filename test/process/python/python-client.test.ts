@@ -1,4 +1,4 @@
-/** The Python client of docs/examples, as its users run it. */
+/** End-to-end tests of the single-file Python client in docs/examples. */
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { join, resolve } from 'node:path';

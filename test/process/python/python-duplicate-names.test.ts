@@ -1,4 +1,7 @@
-/** Different functions whose names, or whole fingerprints, are equal. */
+/**
+ * Tests that the Python executor does not confuse different functions with the same name, or even
+ * the same fingerprint.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';

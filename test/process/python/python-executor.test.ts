@@ -1,4 +1,4 @@
-/** Runs each test of the folder `python` in a process and a directory of its own. */
+/** Runs the Python executor tests in test/process/python, each in its own process and directory. */
 import { spawn } from 'node:child_process';
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
@@ -44,11 +44,14 @@ const TAGS: Readonly<Record<string, Tag>> = {
   a_large_array_is_stored_once_and_each_call_has_its_own: '@gate',
 };
 const TABLE = 'plain_loop.PlainLoop.test_scripts_give_the_results_of_a_plain_loop';
-/** It starts processes by each method of `multiprocessing`, whose internals the package extends. */
+/** This test uses every start method of `multiprocessing`, whose internals the package patches. */
 const SPAWNING = 'calls.Calls.test_definitions_of_the_script_work_in_this_run_and_the_next';
 /** `.ci/run --all` installs the oldest and the newest Python that the package supports, in this order. */
 const OTHER_PYTHONS = process.env['FLOCKSTEP_TEST_PYTHONS']?.split(':') ?? [''];
-/** The one that runs every script of the table in the short form too. */
+/**
+ * This Python runs the table of scripts in plain_loop.py even without FLOCKSTEP_TEST_LONG=1. The
+ * others then run only a sample.
+ */
 const NEWEST_PYTHON = OTHER_PYTHONS.at(-1) || PYTHON;
 const TIMEOUT_MS = isLong ? 3_600_000 : 400_000;
 
@@ -59,7 +62,10 @@ const copyOf = (folder: string): string => {
   return copy;
 };
 
-/** The tests start Python a hundred times, and share the byte code that it writes in these copies. */
+/**
+ * The tests start Python about a hundred times, so they share the bytecode that it caches in these
+ * copies of the source.
+ */
 const PYTHONPATH = [PACKAGE_PATH, FOLDER].map(copyOf).join(':');
 
 const runTest = async (context: TestContext, name: string, python = PYTHON): Promise<void> => {

@@ -1,4 +1,7 @@
-/** Members in Python with real agents on one host. test/process/python/members.py has their checks. */
+/**
+ * Tests Python group members with real agents on one host. Their assertions are in
+ * test/process/python/members.py.
+ */
 import assert from 'node:assert/strict';
 import { copyFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What a Python script reads and writes for the calls that are done, and what readers see afterwards. */
+/**
+ * Tests which files a resumed Python script reads and writes for calls that are already done, and
+ * which results are listed afterwards.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,11 +11,17 @@ import { setUp } from '../submit-fixture.ts';
 
 const CALLS = 200;
 const WATCHER = new URL('../targets/executor-opens.js', import.meta.url).href;
-/** Python removes preloads from the runtime's environment, so this wrapper adds the watcher. */
+/**
+ * The Python package removes preloads from the environment of the Node process, so this wrapper
+ * adds the watcher instead.
+ */
 const WATCHED_COMMAND = `#!/bin/sh
 NODE_OPTIONS='--import ${WATCHER}' exec "\${0%/*}/flockstep" "$@"`;
 
-/** Its arguments are the keywords of the executor, the numbers, and a statement for the end. */
+/**
+ * The script takes three arguments: the executor's keyword arguments, the numbers to process, and a
+ * statement to run at the end.
+ */
 const SCRIPT = `
 import os, signal, subprocess, sys, time, flockstep
 
@@ -68,7 +77,10 @@ const scriptIn = (context: TestContext) => {
     ...fixture,
     python,
     watched: (words: string): string => python(words, 'watched'),
-    /** Runs lines of bash. Returns the records from before, and the item keys in the new ones. */
+    /**
+     * Runs a bash script. Returns the record files that existed beforehand, and the item keys in
+     * the new records.
+     */
     observe: (lines: string, status = 0): { old: string[]; keys: Set<string> } => {
       const old = records();
       fixture.run(lines, status);
@@ -117,13 +129,15 @@ test(
     assert.ok(new Set(opens('pooled').filter(isOfCall)).size > 50);
     assert.deepEqual(await current(), range(0, CALLS));
 
-    // The ledger's ending shows that the failure had a record, so the call runs again without it.
+    // The ledger shows that the failed call had a record file, so deleting that file makes the call
+    // run again.
     run('rm -r flockstep-out/failures');
     const changed = observe(python(`{} 'range(2, ${CALLS + 3})' ${failing}`));
     assert.equal(changed.keys.size, 2 + 3 + 1, 'the dropped, the new and the failed calls');
     assert.deepEqual(await current(), range(2, CALLS + 3));
 
-    // The request is stored before the script ends, and also when it is killed at once.
+    // The request that selects the reused calls must be stored while the script is still running,
+    // and even if it is killed immediately.
     const wait = `while current() != ${CALLS}: time.sleep(1)`;
     assert.equal(observe(python(`{} 'range(${CALLS})' '${wait}'`)).keys.size, 3 + 2 + 2);
     const kill = 'list(results); os.kill(os.getpid(), signal.SIGKILL)';
@@ -153,12 +167,13 @@ test(
     assertReadOnce(submitted.old, opens('\\w+'));
     assert.deepEqual(await current(), range(1, CALLS + 1));
 
-    // These done calls come after the nodes have ended.
+    // The script submits these already completed calls after the batch jobs have ended.
     const late = `begin(2, "double(${CALLS + 1})"); list(pool.map(double, range(${CALLS - 1})))`;
     run(python(`${options} '[${CALLS + 1}]' '${late}'`));
     assert.deepEqual(await current(), [...range(0, CALLS - 1), CALLS + 1]);
 
-    // Another script runs before a batch job is requeued, with one of its done calls and a new one.
+    // Before a requeued batch job restarts, run another script that makes one of the completed
+    // calls and one new call.
     run(python(`${options} 'range(${CALLS - 1})' 'outlast_batch_job(pool); list(results)'`));
     run('echo $$ >pid; exec begin 3', 75);
     run(python(`'dict(results="files")' '[1, ${2 * CALLS}]'`));

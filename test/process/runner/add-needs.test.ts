@@ -1,4 +1,4 @@
-/** `add` refuses rows whose resource columns `run` would refuse. */
+/** Tests that `add` rejects rows with invalid resource columns, as `run` does. */
 import assert from 'node:assert/strict';
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,6 @@
-/** What happens to masters on a cluster: they sleep, and they come back after a failure of their node. */
+/**
+ * Tests common cluster incidents: masters that stall, and masters that return after a node failure.
+ */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

@@ -1,9 +1,10 @@
 /**
- * A real file is damaged between two runs: the next run names it and ends with one code on every master.
- * With the file back, or away where the job can do without it, the same command does what is left.
+ * Damages a real file between two runs. The next run must name the file, and all of its masters
+ * must exit with the same code. Once the file is restored, or removed if it is not essential, the
+ * same command must finish the job.
  *
- * model/bad-input.test.ts tries every damage of a record's content, and unit/host/corpus-publish.test.ts
- * that of a result.
+ * model/bad-input.test.ts covers every kind of damage to a record's content, and
+ * unit/host/corpus-publish.test.ts does the same for results.
  */
 import assert from 'node:assert/strict';
 import {
@@ -46,20 +47,24 @@ const MUTATIONS = {
     mkdirSync(path);
   },
   'a symbolic link': (path) => {
-    // To the good record itself: only the link is wrong.
+    // Link to the intact record, so that the link itself is the only problem.
     renameSync(path, `${path}.good`);
     symlinkSync(`${path}.good`, path);
   },
 } satisfies Record<string, Mutation>;
 
-/** A job of one shard and one master, stopped after its first item. Its inputs are a list. */
+/**
+ * Creates a job with one shard, one master and a list of input files, and stops it after its first
+ * item.
+ */
 const makeStoppedJob = async (
   t: TestContext,
   fixture: Fixture,
   isStored = false,
 ): Promise<void> => {
   makePaths(fixture);
-  // Listed files are stored where they lie on another file system than a job that others may join.
+  // If other masters may join a job, it stores copies of listed files that are on a different file
+  // system.
   const elsewhere = temporaryDirectory(t, '/dev/shm');
   cpSync(fixture.input, elsewhere, { recursive: true });
   writeFileSync(
@@ -85,13 +90,14 @@ const makeStoppedJob = async (
 
 const jobWords = (fixture: Fixture, words: MasterWords = {}): MasterWords => ({
   input: join(fixture.path, 'list'),
-  // The command is part of what all masters must have equal, and every copy has its own path.
+  // Use an inline script. All masters must have the same command, and a script file would have a
+  // different path in each copy of the job.
   command: ['sh', '-c', 'cat "$1"', 'sh', '{}'],
   more: ['--shards', '1'],
   ...words,
 });
 
-/** The same job in a directory of its own. */
+/** Copies the job to a new directory. */
 const copyOf = (t: TestContext, template: Fixture): Fixture => {
   const fixture = makeFixture(t, 0);
   for (const name of ['in', 'out', 'dir', 'list'])
@@ -120,7 +126,10 @@ interface Kind {
   readonly name: string;
   readonly mutations: readonly (keyof typeof MUTATIONS)[];
   readonly path: (fixture: Fixture) => string;
-  /** How the job completes once the bad file is moved away; null: it must be put back. */
+  /**
+   * 'completes' if the job can finish once the damaged file is removed, or null if the file must be
+   * restored.
+   */
   readonly away: 'completes' | null;
 }
 
@@ -172,10 +181,10 @@ const KINDS: readonly Kind[] = [
   },
   {
     name: 'a stored input',
-    // A copy with a wrong content is made again from the list.
+    // Damaged content is not tested, because the copy would be recreated from the listed file.
     mutations: ['a directory', 'a symbolic link'],
     path: (fixture) => {
-      // One that is not done yet, whichever was the first.
+      // Pick an input that is not done yet, regardless of which item ran first.
       const done = visibleResults(fixture.output);
       const inputs = join(epochOf(fixture), 'inputs');
       const stored = readdirSync(inputs, { recursive: true, withFileTypes: true })
@@ -189,7 +198,7 @@ const KINDS: readonly Kind[] = [
     name: 'a shard lock',
     mutations: ['a directory', 'a symbolic link'],
     path: (fixture) => {
-      // Of the view that comes next.
+      // The lock file for the next view.
       const path = join(epochOf(fixture), 'locks', '0.2.lock');
       writeFileSync(path, 'of somebody else\n');
       return path;
@@ -239,13 +248,16 @@ test('damaged records', { concurrency: 3 }, async (t) => {
   );
 });
 
-/** A job whose only item has a committed and sealed, but no published result. */
+/**
+ * Creates a job whose only result is committed and has a complete (sealed) record in the staging
+ * directory, but is not yet published.
+ */
 const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; sealed: string }> => {
   const fixture = makeFixture(t, 1);
   makePaths(fixture);
   const results = join(fixture.output, 'results');
   writeFileSync(results, 'in the way');
-  // Too long for the ledger to hold.
+  // The output is too long to be stored inline in the ledger.
   const command = ['sh', '-c', 'echo >>"$0"; seq 5000', join(fixture.path, 'ran')];
   assertRefused(
     await masterHere(t, fixture, { command }),

@@ -1,4 +1,4 @@
-/** A result belongs to the program and the files that made it. */
+/** Tests that a result becomes outdated when the program or files that produced it change. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,10 @@ const jobOn = (t: TestContext) => {
   const { path: cwd } = makeFixture(t, 0);
   const write = (name: string, text: string): void =>
     fs.writeFileSync(join(cwd, name), text, { mode: 0o755 });
-  /** `ran` is what the commands have appended to the file `ran`. */
+  /**
+   * Runs flockstep. The result's `ran` field has the lines that the commands appended to the file
+   * `ran`.
+   */
   const call = async (...words: string[]) => {
     write('ran', '');
     const ended = await inProcess(words, { cwd });
@@ -26,7 +29,8 @@ const jobOn = (t: TestContext) => {
 
 test('--rerun changed finds exactly the items that ran another version of a program', async (t) => {
   const { cwd, write, call } = jobOn(t);
-  // Item 2 installs the edit, and item 4 takes it back. Quicker items would share a look.
+  // Item 2 edits the program, and item 4 reverts the edit. Without the sleep, several items would
+  // share one check of the program's version.
   const version = (name: string): string =>
     `#!/bin/sh\necho $1 >>ran; echo ${name}; sleep 0.15\n[ -e next-$1 ] && mv next-$1 work.sh\nexit 0\n`;
   write('work.sh', version('first'));
@@ -248,7 +252,7 @@ test('results from concurrent --setup builds do not make each other outdated @ga
   const options = { command: ['sh', '-c', script], workers: 2 };
   const host = { input: join(cwd, 'in'), output: join(cwd, 'out'), create: true };
   const ports = await openHost({ ...host, equipment: { setup: ':' } }, options);
-  // Each command sees another build, as if it ran on a host of its own.
+  // Each command sees a different build of the tool, as if it ran on a different host.
   let builds = 0;
   const beginCommand = async () => {
     const sha256 = `${(builds += 1)}`.padStart(64, 'a');

@@ -1,6 +1,7 @@
 /**
- * Real masters that cut their logs all the time, killed with -9 again and again and resumed: every
- * item ends exactly once, and the audit finds snapshots and log in agreement.
+ * Repeatedly kills (SIGKILL) and resumes real masters that compact their ledger logs very
+ * frequently. Every item must finish exactly once, and `verify` must find the snapshots consistent
+ * with the log.
  */
 import assert from 'node:assert/strict';
 import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
@@ -22,7 +23,10 @@ const shardNames = (dir: string): string[] => {
   return names;
 };
 
-/** The beginning of the log is gone. Two snapshots stay, or three if the job ended before a retirement. */
+/**
+ * Returns whether the start of the log has been removed. Two snapshots remain, or three if the job
+ * ended before the oldest was removed.
+ */
 const isCompacted = (names: readonly string[]): boolean => {
   const snapshots = names.filter((name) => name.startsWith('snapshot-')).length;
   return (snapshots === 2 || snapshots === 3) && !names.some((name) => name.startsWith('1-'));
@@ -60,7 +64,7 @@ test(
           process.kill(pid, 'SIGKILL');
           kills++;
         } catch {
-          // It has ended.
+          // The process has already exited.
         }
       await run.ended;
     }
@@ -72,8 +76,8 @@ test(
       const report = reportIn(last);
       assert.deepEqual([report.items, report.failed], [items, 0]);
       if (isCompacted(shardNames(dir))) break;
-      // A kill may have prevented a snapshot, and the items of a transaction vary with the load.
-      // The next snapshot makes up for that, so the job gets more work.
+      // The log may not be compacted yet: a kill can prevent a snapshot, and the number of items
+      // per transaction varies with the load. Add more work to trigger another snapshot.
       assert.ok(items < 5 * ITEMS, shardNames(dir).join());
       for (const end = items + ITEMS; items < end; items++)
         writeFileSync(join(fixture.input, `${items}.txt`), `input ${items}\n`);

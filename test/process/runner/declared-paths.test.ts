@@ -1,11 +1,13 @@
-/** `--makes`: what commands write outside the job stays as a run from scratch would leave it. */
+/**
+ * Tests that files declared with `--makes` always end up as a run from scratch would leave them.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Shell } from '../pipeline-helpers.ts';
 
-/** Runs a line, and returns the items that its commands have noted in `ran`. */
+/** Runs a flockstep command line, and returns the items that its commands logged in `ran`. */
 const ranBy = async (shell: Shell, ...line: Parameters<Shell['start']>): Promise<string[]> => {
   shell.remove('ran');
   await shell.expect(0, ...line);

@@ -1,4 +1,4 @@
-/** `--delay` keeps the starts on a host apart. */
+/** Tests that `--delay` spaces out the starts of commands on a host. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +25,7 @@ test("--delay serializes a job's command starts on a host and is measured from t
 
 test('--delay spaces out command starts across two masters, including retries @gate', async (t) => {
   const cwd = temporaryDirectory(t);
-  // The kernel notes the start of a process in hundredths of a second.
+  // Field 22 is the process's start time, in hundredths of a second.
   const script = 'cut -d" " -f22 /proc/$$/stat >>starts; [ {} != 2 ]';
   const words = 'run --json --masters 2 -j 3 --delay 0.3 --max-attempts 2 -- sh -c'.split(' ');
   const report = reportIn(

@@ -1,4 +1,7 @@
-/** `explore` as a user meets it: engines, `afl-showmap`, findings, figures, and ways to end. */
+/**
+ * Tests `explore` through the CLI: engines, `afl-showmap`, findings, statistics and stop
+ * conditions.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -24,7 +27,10 @@ import { missingPrograms, programPath, repository } from '../targets/support.ts'
 
 const skip = missingPrograms({ 'afl-clang-fast': 'afl++', 'afl-showmap': 'afl++', clang: 'clang' });
 
-/** A directory with the seed `seed`, a private TMPDIR, and `./executor` with this script. */
+/**
+ * Creates a directory with the seed file `seed`, a private TMPDIR, and an `./executor` that runs
+ * `script`.
+ */
 const prepare = (t: TestContext, script: string) => {
   const fixture = makeFixture(t, 0);
   const path = (name: string): string => join(fixture.path, name);
@@ -55,7 +61,7 @@ const prepare = (t: TestContext, script: string) => {
 
 const EXPLORE = 'explore --input in --output out --workers 1';
 
-/** Does what a SymCC build does with its variables. */
+/** An executor stub that uses the SYMCC_* variables as a real SymCC build does. */
 const SYMCC = `
 text=$(cat "\${SYMCC_INPUT_FILE:--}")
 echo "$text $# \${SYMCC_AFL_COVERAGE_MAP:+pruned}" >>marks
@@ -76,10 +82,11 @@ test(
       t,
       maskRun(stderr.slice(stderr.indexOf('flockstep: all')))
         .replaceAll(/edges +\d+/g, 'edges')
-        // The title depends on whether gdb can trace here.
+        // The bug's title depends on whether gdb is allowed to trace processes on this host.
         .replace(/newest .*/, 'newest <title>'),
     );
-    // Five and six turns of the loop are one class, which `afl-showmap` shows only with -r.
+    // Five and six loop iterations fall into the same hit count bucket, which `afl-showmap` reveals
+    // only with -r.
     const kept = ['E', 'Lxxxx', 'Lxxxxxxxx', 'seed'];
     assert.deepEqual(job.contents('out/corpus'), kept);
     assert.deepEqual(
@@ -89,7 +96,7 @@ test(
     assert.match(job.executions().at(-1) ?? '', /^Lxxxxxxxx/, 'a new count runs after new edges');
     assert.deepEqual([job.contents('out/crashes'), job.contents('out/hangs')], [['A', 'S'], ['H']]);
     const stored = readdirSync(job.path('out/files'), { recursive: true, withFileTypes: true });
-    // Where gdb can trace, each of the two crashes has a report.
+    // If gdb is allowed to trace processes, each of the two crashes also has a stored report.
     const reports = existsSync(job.path('out/bugs')) ? readdirSync(job.path('out/bugs')).length : 0;
     assert.equal(
       stored.filter((entry) => entry.isFile()).length,
@@ -245,7 +252,10 @@ test("SYMCC_NO_SYMBOLIC_INPUT is removed from SymCC's environment with a warning
   assert.deepEqual(job.contents('out/corpus'), ['c', 'seed']);
 });
 
-/** Each execution leaves three children of known edges, two of them with a new signature. */
+/**
+ * Each execution writes three children that cover only known edges. Two of them have a new
+ * signature (combination of edges).
+ */
 const NEW_SIGNATURES = `seq 40 >"$2/.features"
 for name in a b; do echo $$ $name >"$2/$name"; shuf -n 20 -i 1-40 >"$2/$name.features"; done
 cp "$2/a.features" "$2/c.features"; echo $$ >"$2/c"`;
@@ -257,12 +267,14 @@ test('children with only a new signature are queued up to the --reserve limit', 
   await waitUntil(() => job.executions().length >= 20, 'more executions than the reserve');
   run.child.kill('SIGTERM');
   const { remaining } = reportIn(await run.ended);
-  // Three items may wait when the two children of an execution are judged.
+  // The bound is five: up to three items may already be pending when an execution's two new
+  // children are accepted.
   assert.ok(remaining > 0 && remaining <= 5, `${remaining} wait`);
 });
 
 test('status combines the exploration statistics of all masters, and --plateau leaves the job resumable', async (t) => {
-  // The default reserve outlasts the delay with which a master learns the other's count of items.
+  // The default --reserve is large enough to cover the delay before each master sees the other's
+  // item count.
   const job = prepare(t, `sleep 0.3; ${NEW_SIGNATURES}`);
   const master = 'master --create --size 2 --engine command --input in --output out --workers 1';
   const masters = [0, 1].map((rank) =>
@@ -289,7 +301,7 @@ test('status combines the exploration statistics of all masters, and --plateau l
   assert.ok(stderr.includes(`, ${report.remaining} would run`), stderr);
 });
 
-/** Each of the first two executions finds two bugs, one of which the other finds too. */
+/** Each of the first two executions finds two bugs, and one bug is common to both. */
 const CRASHING = `
 crash() { echo "$1 $$" >"$out/$1"; printf '%s\\n!crash %s\\n' $$ "$1" >"$out/$1.features"; }
 out=$2; crash SIGSEGV
@@ -482,7 +494,10 @@ test('run --feedback: a command that rewrites its input changes no stored result
   await job.call(0, 'verify out --contents');
 });
 
-/** Logs each input. It crashes on one that the coverage build runs well, until it is fixed. */
+/**
+ * A stub for the sanitizer build that logs each input. Until the test fixes it, it crashes on E,
+ * which the coverage build handles without error.
+ */
 const SANITIZER = `#!/bin/sh
 text=$(cat "$1"); printf changed >"$1"; [ -z "$text" ] || echo "$text" >>"$LOG"
 [ "$text" != E ] || exit 9`;

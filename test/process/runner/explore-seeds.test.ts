@@ -1,4 +1,7 @@
-/** Seeds with the real `afl-showmap` and `afl-fuzz`. model/explore-seeds.test.ts has several masters. */
+/**
+ * Tests seed handling with the real `afl-showmap` and `afl-fuzz`. model/explore-seeds.test.ts
+ * covers multiple masters.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -40,7 +43,7 @@ const until = (what: string, isSo: () => boolean): Promise<void> => waitUntil(is
 
 const prepare = (t: TestContext, executor: string, seeds: Record<string, string>) => {
   const masters: Running[] = [];
-  // Before the directory is removed.
+  // Register this hook first, so that it runs before the directory is removed.
   t.after(async () => {
     for (const { child } of masters) child.kill('SIGKILL');
     signalEach(processesWith(path('target')), 'SIGKILL');
@@ -90,10 +93,10 @@ test(
       `dull-${100_000 + n}`,
       `x${100_000 + n}`,
     ]);
-    // The crashing seed is measured last: it has the last name, and none is larger.
+    // The crashing seed is measured last, because its name sorts last and no seed is larger.
     const seeds = { ...Object.fromEntries(dull), y1: NEW[0], y2: NEW[1], z: CRASH };
     const job = prepare(t, 'echo "${1##*/} $(ls out/crashes | wc -l)" >>marks', seeds);
-    // The fuzzer's finds are items too.
+    // Count only seeds, because inputs found by the fuzzer also become items.
     const ofSeeds = (): string[] =>
       job.executions().filter((line) => /^(?:dull-\d+|y\d|z) /.test(line));
     const beganMs = performance.now();

@@ -1,4 +1,8 @@
-/** An exploration queues no leases, so each execution would cost two transactions if they were not shared. */
+/**
+ * Tests that an exploration commits a result and claims the next item in one ledger transaction.
+ * Explorations do not claim items in advance, so each execution would otherwise cost two
+ * transactions.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

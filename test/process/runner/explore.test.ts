@@ -1,4 +1,7 @@
-/** `explore` with a concolic executor on z3: what it finds must not depend on the masters. */
+/**
+ * Tests `explore` with a concolic executor built on z3. The findings must not depend on which
+ * masters do the work.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -32,7 +35,8 @@ const assertBugFound = async ({ run, output }: ReturnType<typeof begin>): Promis
 };
 
 test('the planted bug is found after kill -9 of a master', { skip }, async (t) => {
-  // From the fourth on, executions wait for the kill, so that it meets a master with an item.
+  // From the fourth execution on, commands wait, so that the master is running an item when it is
+  // killed.
   const script =
     'echo >>marks; until [ "$(wc -l <marks)" -lt 4 -o -e go ]; do sleep 0.1; done; exec "$@"';
   const job = begin(t, ['--masters', '2'], ['sh', '-c', script, 'sh']);

@@ -1,4 +1,7 @@
-/** Through the command line: only a command that finished is done, and its last line is true. */
+/**
+ * Tests through the CLI that an item is done only if its command ran to completion, and that the
+ * reported last line really is the last.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -92,7 +95,7 @@ test('a real-time signal fails the item and appears in the failure reason and th
 test('a command that leaves a daemon running succeeds, and the daemon is killed and reported', async (t) => {
   const daemon = 'sleep 600 >/dev/null 2>&1 &';
   const killed = /left processes running, which were killed/;
-  // Without output there is no result file, and only the ledger holds the attempt.
+  // A command without output has no result file, so its attempt is recorded only in the ledger.
   for (const rest of ['echo answer', 'true']) {
     const job = makeJob(t);
     const ended = await job.run([], `${daemon} ${rest}`);

@@ -1,4 +1,7 @@
-/** The same file is the same item however it is named; files of two directories are two items. */
+/**
+ * Tests that a file is the same item whichever path refers to it, and that files in different
+ * directories are different items.
+ */
 import assert from 'node:assert/strict';
 import { cpSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,7 +1,7 @@
 /**
- * Bounds the work that a master does for one item. Every user pays for it a million times, so raise a
- * bound only for a reason. No count includes polls or transactions in real time, whose number depends on
- * the speed of the machine.
+ * Puts upper bounds on the work that a master does per item. A large job pays this cost a million
+ * times, so raise a bound only with good reason. The counts exclude time-driven polls and
+ * transactions, whose number depends on the machine's speed.
  */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
@@ -19,7 +19,10 @@ import { Shell } from '../pipeline-helpers.ts';
 
 const ITEMS = 20;
 
-/** Inputs, stages, records and stored files. Items share the calls on the directories above these. */
+/**
+ * Matches calls on an item's input, staging directory, record or stored files. Calls on their
+ * parent directories are shared between items.
+ */
 const OF_ONE_ITEM = / (in\/|\w+\/(\.flockstep-stage|results|files)\/\w+\/)/;
 
 const assertAtMost = (t: TestContext, what: string, count: number, bound: number): void => {
@@ -34,7 +37,7 @@ test('file system calls and thread pool tasks per item stay within budget on a f
   );
   shell.before = `node=$1; shift; exec "$node" ${imports.join(' ')} "$@"`;
   for (let index = 0; index < ITEMS; index++) shell.write(`in/${index}`, `${index}\n`);
-  // The bounds allow for two more examinations of an input, which follow if its item is slow.
+  // The bounds allow for two extra checks of the input, which happen if its item is slow.
   for (const [line, script, bound] of [
     ['--input in --output printed', 'cat {}', 14],
     ['--input in --output first', 'cp {} {out}/f', 36],

@@ -1,4 +1,7 @@
-/** Items whose columns say what they need, on hosts that are imitated by their environment. */
+/**
+ * Tests items whose resource requirements come from table columns. Host capacities are simulated
+ * with environment variables.
+ */
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

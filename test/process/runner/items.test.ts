@@ -1,4 +1,7 @@
-/** What an item is: a name and its content, or a content alone where a job or its source says so. */
+/**
+ * Tests item identity: an item is identified by name and content, or by content alone if the job or
+ * its input source specifies that.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ const INI = 'x = 1\n';
 const NAMES = ['1', '2', '3', 'caseA/config.ini', 'caseB/config.ini'];
 const TELL = ['--', 'sh', '-c', 'echo "$1 $FLOCKSTEP_ITEM"', 'sh', '{id}', '{}'];
 
-/** Three empty files, and two equal ones in directories of their own. */
+/** Creates three empty files, and two identical files in separate directories. */
 const equalInputs = (context: TestContext): Fixture => {
   const fixture = makeFixture(context, 0);
   for (const name of NAMES) {
@@ -38,7 +41,8 @@ test('identical files with different names are separate items, even if added lat
     assert.equal(content, sha256(name?.startsWith('case') === true ? INI : ''), name ?? '');
     assert.equal(stdout.text, `${content} ${content}\n`, '{id} and FLOCKSTEP_ITEM');
   }
-  // Where scripts look for them: the first of a content goes by the content alone.
+  // The first item with a given content uses the content's digest as its key, because scripts look
+  // for its result under that key.
   const keys = new Set(results.map(({ item }) => item));
   assert.equal(keys.size, 5);
   assert.ok(keys.has(sha256('')) && keys.has(sha256(INI)));
@@ -61,7 +65,7 @@ test('--once-per-content runs identical inputs once and stays in effect for late
   assert.equal((jobOf(fixture) as { items: string }).items, 'content', 'a job stays as it began');
 });
 
-/** Inputs that say how their command ends, having left files for others. */
+/** A command that writes files to {out} and then terminates in the way that its input specifies. */
 const ENDS = `
 exec 2>/dev/null
 leave() { printf left-"$1" >"$out/$2"; }
@@ -111,7 +115,7 @@ test('with --feedback, a crash is a finding and its output files become deduplic
   const plain = await runToEnd({ ...fixture, output }, [...endings, '{}', '{out}']);
   assert.deepEqual([plain.status, plain.report.failed], [1, 4], 'without --feedback as before');
   assert.deepEqual(printedIn(output), {});
-  // The silent ones have a record too, because it keeps their files.
+  // Failures without output also have a record, because it lists their {out} files.
   assert.deepEqual(printedIn(output, 'failures'), {
     abort: '',
     kill: '',

@@ -1,7 +1,4 @@
-/**
- * `flockstep leases`: beside a running job, on a dead one, and with everything that is wrong with the
- * words or the directory.
- */
+/** Tests `flockstep leases` on running and dead jobs, and with invalid arguments or directories. */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, readdirSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +22,10 @@ import { command } from '../../support/command.ts';
 
 const directoryOf = ({ path }: Fixture): string => join(path, 'dir');
 
-/** With so long a TTL, a master learns of a released lease only when it completes the item. */
+/**
+ * Starts a run. With such a long TTL, a master notices that a lease was released only when it
+ * completes the item.
+ */
 const run = (t: TestContext, fixture: Fixture, program: string, masters = 1): Running =>
   flockstep(t, [
     ...['run', '--input', fixture.input, '--output', fixture.output, '--dir', directoryOf(fixture)],
@@ -41,7 +41,7 @@ const recordIn = (ended: Ended): Leases => {
   return record;
 };
 
-/** Kills every master of a run, which then ends. */
+/** Kills every master of a run, and waits for the run to exit. */
 const killAll = async (running: Running, masters: number): Promise<void> => {
   const { child } = running;
   const pids = Array.from({ length: masters }, (_, rank) => masterOf(child, rank) ?? child.pid);
@@ -96,7 +96,7 @@ test("releasing a lease in a running job reruns the item and rejects the previou
   assert.equal(verified.status, 0, verified.stdout + verified.stderr);
 });
 
-/** The last transaction of each shard, with the segment that it lies in. */
+/** Returns the path and content of the last transaction in each shard. */
 const lastTransactions = (dir: string): { path: string; record: Record<string, unknown> }[] => {
   const epochs = join(dir, 'epochs');
   const ledger = join(epochs, readdirSync(epochs)[0] ?? '', 'ledger');
@@ -130,7 +130,7 @@ test('leases release frees the leases of a dead job, except those already commit
   const table = await command(['results', fixture.output, '--dir', dir, '--all']);
   assert.match(table.stdout, /waiting/);
   assert.doesNotMatch(table.stdout, /running/, 'nobody runs them any more');
-  // One of the dead had decided, and linked that as its last word.
+  // Simulate a master that committed a result in its last transaction before dying.
   const decided = listed.leases[0];
   const place = lastTransactions(dir).find(({ record }) =>
     JSON.stringify(record['operations']).includes(decided?.item ?? ''),

@@ -1,4 +1,7 @@
-/** Ledgers in processes of their own, on a real directory: together, under false locks, and killed. */
+/**
+ * Tests ledgers in separate processes on a real directory: running concurrently, with broken locks,
+ * and being killed.
+ */
 import assert from 'node:assert/strict';
 import { fork, type ChildProcess } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
@@ -25,7 +28,7 @@ const KILLED_VIEWS = isLong ? 6 : 2;
 interface Scene {
   readonly directory: string;
   start(view: number, members: readonly string[], index: number, lie: boolean): Running;
-  /** Everything that was told, in all views. */
+  /** Returns the grants or completions that the processes have logged, across all views. */
   reported(kind: 'grant' | 'done'): string[];
 }
 
@@ -48,7 +51,7 @@ const scene = (context: TestContext): Scene => {
     start: (view, members, index, lie) => {
       const log = join(root, `told-${view}-${index}`);
       logs.push(log);
-      // A master alone takes much at a time: it is the one that finishes.
+      // A lone master has to finish all remaining items, so it claims large batches.
       const batch = members.length === 1 ? 256 : 8 + 7 * index;
       const options: ChildOptions = {
         directory: root,
@@ -148,7 +151,7 @@ test('when processes are killed at random, acknowledged completions survive and 
   for (; view <= KILLED_VIEWS; view++) {
     const members = Array.from({ length: 3 }, newborn);
     const all = members.map((_, index) => stage.start(view + 1, members, index, view % 2 === 0));
-    // Each view gets somewhere before it is killed, however slow the machine is.
+    // Let each view make progress before killing its masters, however slow the machine is.
     const enough = stage.reported('grant').length + 20 + 300 * random();
     const haveEnded = (): boolean => all.every((one) => one.process.exitCode !== null);
     await waitUntil(() => stage.reported('grant').length >= enough || haveEnded(), 'some grants');
@@ -197,7 +200,8 @@ test('a shard lock held by a suspended process does not block masters in the nex
   const stage = scene(context);
   const members = [incarnationOf(0), incarnationOf(1)];
   await importItems(stage.directory, 1, members, 40);
-  // Held by this process, which never lets go: for flock that is what a stopped holder looks like.
+  // Hold every shard lock in this process. To flock, this is indistinguishable from a suspended
+  // master.
   const locks = new FileLocks(stage.directory);
   const held = [];
   for (let shard = 0; shard < SHARDS; shard++) {

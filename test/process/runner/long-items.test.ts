@@ -5,7 +5,7 @@ import { test, type TestContext } from 'node:test';
 import { flockstep, makeFixture, reportIn, waitUntil } from '../cli-helpers.ts';
 import { linesIn } from '../../support/fs.ts';
 
-/** Takes longer to save than a command has by default. */
+/** On SIGTERM, this script takes longer than the default grace period to save its checkpoint. */
 const SAVES = `trap 'sleep 3; echo saved >>log; exit 0' TERM
 echo "attempt $FLOCKSTEP_ATTEMPT" >>log; [ -e go ] && exit; sleep 120 & wait`;
 
@@ -30,7 +30,8 @@ test('a command stopped by the user gets --shutdown-grace to save its state and 
   assert.deepEqual(log(), ['attempt 1', 'saved', 'attempt 2']);
 });
 
-// model/time-limits.test.ts checks the moment of the TERM, and items that outlast every allocation.
+// model/time-limits.test.ts checks when SIGTERM is sent, and covers items that outlast every
+// allocation.
 test('--max-time leaves the job resumable and shortens a --shutdown-grace that exceeds the limit', async (t) => {
   const ended = await job(t).run('--max-time', '6', '--shutdown-grace', '1h').ended;
   const { exitCode, failed, error } = reportIn(ended);

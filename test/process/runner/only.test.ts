@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Shell } from '../pipeline-helpers.ts';
 
-/** Runs a line, and returns what its commands have noted in `ran`. */
+/** Runs a flockstep command line, and returns the lines that its commands appended to `ran`. */
 const ranBy = async (
   shell: Shell,
   status: number,

@@ -1,4 +1,7 @@
-/** `--print` and `--joblog` across stops, crashes and masters that come and go. One host. */
+/**
+ * Tests `--print` and `--joblog` on one host, across stops, crashes, and masters joining or
+ * leaving.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -28,7 +31,7 @@ const start = (t: TestContext, fixture: Fixture, words: readonly string[]): Runn
     { cwd: fixture.path },
   );
 
-/** The rows of the job log below its header, as columns. */
+/** Returns the job log's rows, split into columns and without the header. */
 const logged = (fixture: Fixture): string[][] =>
   linesIn(join(fixture.path, 'log'))
     .slice(1)
@@ -76,7 +79,7 @@ test('a run that continues after a master is killed warns about gaps in --print 
 test('a stopped run flushes its buffered --print output and leaves no gap in the job log', async (t) => {
   const fixture = makeFixture(t, 0);
   const first = await startUntilHeld(t, fixture, ['--masters', '2', '--member-ttl', '60']);
-  // To the process group, as a terminal sends it. The second signal ends the waiting command.
+  // Signal the process group, as a terminal does. The second signal terminates the waiting command.
   const group = -(first.child.pid ?? assert.fail('not started'));
   process.kill(group, 'SIGINT');
   process.kill(group, 'SIGTERM');
@@ -99,14 +102,16 @@ test(
   { skip: shimMissing() },
   async (t) => {
     const fixture = makeFixture(t, 0);
-    // The shim notes the first and the last call of each append, and makes the time between them long.
+    // The fault injection shim logs the first and last system call of each append, and delays them
+    // to expose any overlap.
     const shim = buildShim(fixture.path);
     shim.set(['write delay 60 * /log$', 'fsync delay 1 * /log$']);
     const places = Array.from({ length: 30 }, (_, index) => index + 1);
     writeFileSync(join(fixture.path, 'values'), places.map((place) => `${place}\n`).join(''));
     mkdirSync(join(fixture.output, '.flockstep'), { recursive: true });
-    // One item of the second master outlasts the first master. A master that has left still writes
-    // its last lines, and a job that ended meanwhile would rightly warn that they may be missing.
+    // The second master holds one item until the first has exited. A master still writes its last
+    // lines after leaving, so a job that ended in the meantime would correctly warn that they may
+    // be missing.
     const script = `
       echo "$1" >>"by-$WHO"
       gate=go

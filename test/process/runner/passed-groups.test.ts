@@ -1,4 +1,7 @@
-/** A job whose command has got `:::` as an argument keeps that meaning of its line. */
+/**
+ * Tests that if a job has passed `:::` to its command as a literal argument, later runs of that job
+ * do the same.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,7 @@ test('a job that originally passed ::: to its command as an argument still does 
   const cwd = temporaryDirectory(t);
   mkdirSync(join(cwd, 'in'));
   writeFileSync(join(cwd, 'in/p'), 'p');
-  // The library passes every word on, as the command line of older releases did.
+  // The library passes all arguments through literally, as the CLI did in older releases.
   const words = ['echo', '{/}', ':::', 'x', 'y'];
   const host = { input: join(cwd, 'in'), output: join(cwd, 'out'), create: true };
   const options = { command: words, workers: 1 };

@@ -1,4 +1,7 @@
-/** A run applies the rules that process/host/path-class-property.test.ts tries on random lines. */
+/**
+ * Tests that a real run applies the path comparison rules that
+ * process/host/path-class-property.test.ts checks on random command lines.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DIRECTORY_NAMES_MAX } from '../../../src/base/records/limits.ts';

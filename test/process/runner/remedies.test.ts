@@ -1,6 +1,7 @@
 /**
- * After random edits, all readers must suggest the same commands. Each command is executed on a copy of the
- * project, and must settle exactly the items of its notice, as judged by `--dry-run` and by what has run.
+ * Checks that after random edits, `status`, `results` and `why` all suggest the same commands as
+ * remedies. Each remedy is executed on a copy of the project, and must fix exactly the items that
+ * its notice names. This is checked with `--dry-run` and against the commands that actually ran.
  */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
@@ -114,7 +115,7 @@ const wordsOf = (line: string): string[] =>
     .trimEnd()
     .split('\n');
 
-/** Resolves to the number of remedies that it has executed. */
+/** Checks one step's suggested remedies, and returns how many were executed. */
 const checkStep = async (project: Project, step: Step): Promise<number> => {
   const { outdated = [] } = JSON.parse(
     (await project.flockstep('status', step, '--json')).stdout,

@@ -1,4 +1,7 @@
-/** The log of requests when a command dies, a file is damaged, or file times and owners mislead. */
+/**
+ * Tests the request log when a command dies, a file is damaged, or file times or owners are
+ * misleading.
+ */
 import assert from 'node:assert/strict';
 import { chownSync, readdirSync, renameSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -78,7 +81,7 @@ test("requests made by the root user are written as the job's owner", async (t) 
       join(job.path, name),
     );
   for (const path of [job.path, ...files()]) chownSync(path, 65_534, 65_534);
-  // Each command changes the user of its process for good.
+  // Run each command in a separate process, because it permanently changes the process's user ID.
   for (const words of [['add', ':::', 'x'], ['stop']]) {
     const { status, stderr } = await job.start(words).ended;
     assert.equal(status, 0, stderr);
@@ -92,7 +95,8 @@ test("requests made by the root user are written as the job's owner", async (t) 
 test('a job rejects requests once gc has retired it', async (t) => {
   const job = await finishedJob(t);
   const add = job.start(['add', '--each-line', '-'], { stdin: null });
-  // More than a pipe holds, so the command has opened the job when this write ends.
+  // Write more than the pipe can buffer. When the write completes, the command must have opened the
+  // job.
   await new Promise((resolve) =>
     add.child.stdin?.write('x'.repeat(99).concat('\n').repeat(5_000), resolve),
   );

@@ -1,4 +1,7 @@
-/** Retries by cause and the memory of real commands, on a host that its environment makes small. */
+/**
+ * Tests retries by failure cause, and memory limits with real commands. Environment variables
+ * simulate a host with little memory.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,8 +12,8 @@ import { askUntil, flockstep, makeFixture, waitUntil } from '../cli-helpers.ts';
 const HOST = { SLURM_JOB_ID: '1', SLURM_MEM_PER_NODE: '600' };
 
 /**
- * Takes the megabytes that its argument names. It ends by itself only if they are within the
- * attempt's value, so that no result depends on when a sample is taken.
+ * Allocates the given number of megabytes. If that exceeds the attempt's limit, it sleeps until
+ * killed, so the outcome does not depend on when memory usage is sampled.
  */
 const TAKE = `import os, sys, time
 megabytes = int(sys.argv[1])
@@ -51,7 +54,7 @@ test('with --memory-per-item 100M,500M, an item is retried at the higher limit a
   assert.match(await printed('logs --failed'), /--- ran out of memory after/);
 });
 
-/** Four processes hold 30 MB: the same pages, or each its own. Three are daemons. */
+/** Starts four processes that hold 30 MB, either shared or separately. Three of them daemonize. */
 const FORKS = `import fcntl, os, sys, time
 lock = open('lock', 'w')
 fcntl.flock(lock, fcntl.LOCK_SH)
@@ -68,7 +71,7 @@ time.sleep(1.5 if shares else 600)`;
 test('--enforce-memory counts and kills all descendant processes, counting shared pages once', async (t) => {
   const { call, rows } = jobOf(t);
   const flags = 'run --workers 1 --max-attempts 1 --memory-per-item 100M --enforce-memory -- sh -c';
-  // The lock is free only if no process of the item before lives.
+  // The lock is free only once all of the previous item's processes have exited.
   const script = 'flock -w 60 lock true && exec python3 -c "$0" "$1"';
   await call(flags, script, FORKS, '{}', ':::', 'own', 'shared');
   assert.deepEqual(await rows('input,status,cause'), ['own failed memory', 'shared done -']);

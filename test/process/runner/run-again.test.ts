@@ -1,4 +1,7 @@
-/** Running a job's items again: with another command, after failures, and beside an older job's results. */
+/**
+ * Tests rerunning a job's items: with a different command, after failures, and alongside an older
+ * job's results.
+ */
 import assert from 'node:assert/strict';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Seeded sequences of changes and runs against a model of the manual, through the real command line. */
+/**
+ * Runs seeded random sequences of edits and runs through the real CLI, and compares them with a
+ * model of the documented behaviour.
+ */
 import { test } from 'node:test';
 import { amount } from '../../support/long.ts';
 import { commandLine } from '../../support/second-runs/command-line.ts';

@@ -1,4 +1,7 @@
-/** The selection where items come while the job runs: joiners, watched files, feedback and programs. */
+/**
+ * Tests the selection when items arrive during a run, from joiners, watched files, feedback or
+ * programs.
+ */
 import assert from 'node:assert/strict';
 import { renameSync, rmSync } from 'node:fs';
 import { test } from 'node:test';
@@ -21,7 +24,7 @@ for (const isVisible of [true, false])
     await waitUntil(() => project.ran().length === 2, 'the joiner to work');
     first.child.kill('SIGTERM');
     await waitUntil(() => /stopping/.test(first.words()), 'the first master to leave');
-    // As if only the host of the first master had the directory.
+    // Simulate a directory that exists only on the first master's host.
     if (!isVisible) renameSync(project.at('a'), project.at('hidden'));
     project.write({ go: '' });
     const { status, stderr } = await joiner.ended;
@@ -43,7 +46,10 @@ test('--watch selects the current files and contents, not those from earlier run
   assert.deepEqual(await project.results('last,current'), ['bad no', 'one no', 'two yes']);
 });
 
-/** A content leaves itself with one more x, up to four characters; with STOP it fails at that length. */
+/**
+ * Writes a child that is the input with an `x` appended, up to four characters. If STOP is set,
+ * fails on inputs of that length.
+ */
 const GROW = `text=$(cat "$1"); [ -n "$STOP" -a \${#text} = 4 ] && exit 1
 echo "$text" >>ran; [ \${#text} = 4 ] || printf %sx "$text" >"$2/next"`;
 

@@ -1,4 +1,4 @@
-/** A second run starts commands only on the items that its own command line names. */
+/** Tests that a second run executes only the items that its own command line selects. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';

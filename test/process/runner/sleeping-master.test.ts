@@ -1,10 +1,11 @@
 /**
- * A master sleeps for longer than its TTL and wakes after its leases were granted again, to the other
- * masters or (--fail-fast) to a second run. It must start no command under its old leases: it joins
- * the others again, or with --fail-fast ends.
+ * Tests a master (the sleeper) that stalls for longer than its TTL. By the time it wakes up, its
+ * items have been leased to the other masters or, with --fail-fast, to a second run. It must not
+ * start any command under its old leases. Instead it rejoins, or exits if --fail-fast is set.
  *
- * It is stopped by a signal, or hangs in a file call between its claim and the start of the command,
- * as on a hard mount that is cut off. The long form tries each way with both kinds of successors.
+ * The sleeper is either suspended by a signal, or hangs in a file operation between claiming an
+ * item and starting the command, as on a disconnected hard mount. FLOCKSTEP_TEST_LONG=1 tests both
+ * cases with and without --fail-fast.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -21,7 +22,7 @@ const HANG_MS = 15_000;
 
 interface Sleep {
   readonly environment: Readonly<Record<string, string>>;
-  /** Lets the sleeper go on from its first commands to the place where it is stopped. */
+  /** Advances the sleeper from its first commands to the point where it will stall. */
   approach(job: WitnessedJob): Promise<void>;
 }
 
@@ -33,12 +34,13 @@ async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolea
   await Promise.all([job.untilBusy('first/0'), job.untilBusy(NAME)]);
   await untilListed(job.output, job.directory);
   await sleep.approach(job);
-  // A hanging master is stopped too, so that it cannot wake before the others have its leases.
+  // Suspend the master even if it is hanging, so that it cannot wake up before the others have
+  // taken over its leases.
   process.kill(sleeper.pid, 'SIGSTOP');
   const survivors = first.toSpliced(SLEEPER, 1);
   if (failFast) await allExitWith(75, survivors);
   const finishers = failFast ? job.startRun(1, { run: 'second', flags }) : survivors;
-  // One item keeps the job open.
+  // Hold back one item to keep the job running.
   job.releaseAll({ except: job.starts('first/0')[0]!.item });
   await waitUntil(
     () => job.starts().some(({ master, token }) => master !== NAME && token > 1),

@@ -1,4 +1,7 @@
-/** Real masters: an input that kills them, and a host without the program. */
+/**
+ * Tests real masters with an input that kills them, and with a host on which the command's program
+ * is missing.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,7 +14,8 @@ describe('failures limited to one input or host', { concurrency: 2 }, () => {
     const fixture = makeFixture(context, 4);
     const marks = join(fixture.path, 'deaths');
     writeFileSync(join(fixture.input, '1.txt'), 'deadly\n');
-    // Waits to be killed with its master, as where memory runs out.
+    // On the deadly input, the command waits to be killed along with its master, simulating an
+    // out-of-memory kill.
     const script = `if grep -q deadly "$1"; then echo >>"${marks}"; sleep 600; fi; cat "$1"`;
     const words = [
       ...['run', '--input', fixture.input, '--output', fixture.output, '--json', '--workers', '2'],

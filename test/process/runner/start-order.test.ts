@@ -9,7 +9,8 @@ const numbers = (count: number): string[] => Array.from({ length: count }, (_, a
 
 test('a single worker starts items in list order, even when resumed with a reordered list', async (t) => {
   const { path: cwd, allow } = makeFixture(t, 0);
-  // Quick commands make the master work ahead, and the slow ones among them interrupt that.
+  // Fast commands make the master claim items in advance, and the occasional slow command
+  // interrupts this.
   const script =
     'echo $1 >>began; case $1 in *7) sleep 0.08 ;; 60) touch stop; until [ -e go ]; do sleep 0.02; done ;; esac';
   const run = (lines: readonly string[]) => {

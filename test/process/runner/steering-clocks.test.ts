@@ -1,4 +1,7 @@
-/** `stop`, `pause`, `status` and `wait` with a wrong clock, and with a master that a signal has stopped. */
+/**
+ * Tests `stop`, `pause`, `status` and `wait` with a skewed clock, and with a master suspended by
+ * SIGSTOP.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -25,7 +28,10 @@ const assertConfirmed = ({ status, stdout, stderr }: Ended, live: boolean): void
   assert.deepEqual(answer, { ...answer, live, confirmed: true, unconfirmed: 0 });
 };
 
-/** The output directory as the master's host and the user's host see it. */
+/**
+ * Returns the output directory's path on two mounts, which represent the master's host and the
+ * user's host.
+ */
 const twoMounts = (t: TestContext): [string, string] => {
   const fixture = new MountFixture(t);
   mkdirSync(join(fixture.root, 'back'));

@@ -1,4 +1,7 @@
-/** On a disk with too little room, a request has all of its effect or none, as its exit status says. */
+/**
+ * Tests that on a nearly full disk, a request takes effect either completely or not at all, and
+ * that its exit status reports which.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { readdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
@@ -16,7 +19,10 @@ interface Case {
   readonly request: string;
   /** The items that the next run starts if the request is stored. */
   readonly runs: readonly string[];
-  /** With none the request is refused, and with the last it is stored but not applied in full. */
+  /**
+   * The numbers of free disk blocks to try. With zero, the request is rejected. With the largest,
+   * it is stored but not fully applied.
+   */
   readonly freeBlocks: readonly number[];
 }
 
@@ -40,7 +46,10 @@ test('requests on a full disk', { skip: mountsMissing }, async (t) => {
   job.allow();
   spawnSync('cp', ['-a', output, saved]);
 
-  /** Resolves to the exit status of the request. Afterwards the disk has room again. */
+  /**
+   * Sends the request with only `blocks` disk blocks free, then frees the space again. Returns the
+   * exit status.
+   */
   const askWith = async (request: string, blocks: number): Promise<number | null> => {
     for (const name of readdirSync(disk)) rmSync(join(disk, name), { recursive: true });
     spawnSync('cp', ['-a', saved, output]);

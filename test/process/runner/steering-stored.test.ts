@@ -1,4 +1,7 @@
-/** What a stored request binds and what it does not: later runs, retired jobs, batch jobs and readers. */
+/**
+ * Tests how stored requests affect later runs, retired jobs, batch jobs and the commands that read
+ * a job.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -55,7 +58,7 @@ test('a job with a pending add request is not reported as done, and the next run
   job.allow();
   await finish(job, `${MASTER} --input in`);
   job.makeInputs('more', 'x');
-  // Restoring the ledger leaves what an `add` leaves that is killed just after its commit point.
+  // Roll back the ledger to simulate an `add` that was killed just after storing its request.
   const [epoch = ''] = readdirSync(join(recordsOf(job), 'epochs'));
   const ledger = join(recordsOf(job), 'epochs', epoch, 'ledger');
   const listed = (): string[] => readdirSync(ledger, { recursive: true, encoding: 'utf8' });

@@ -1,4 +1,7 @@
-/** Steering with dying or stopped masters, a cluster key, other hosts, other inputs, and from `top`. */
+/**
+ * Tests requests such as `cancel` and `add` with dying or suspended masters, a cluster key, other
+ * hosts and other inputs, and when sent from `top`.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -185,7 +188,8 @@ test(
     await terminal.until(new RegExp(name));
     terminal.keys('p');
     await terminal.until(/: paused/);
-    // The outcome of the request may come after the new state, and would replace the next notice.
+    // Wait for the request's confirmation too. It may appear after the new state, and would
+    // overwrite the next notice.
     await terminal.until(/the job is paused/);
     terminal.keys('c');
     await terminal.until(/choose a host first/);

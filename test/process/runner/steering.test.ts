@@ -1,4 +1,7 @@
-/** `stop`, `pause`, `resume`, `cancel` and `add` as a user runs them, with and without live masters. */
+/**
+ * Tests `stop`, `pause`, `resume`, `cancel` and `add` through the CLI, with and without live
+ * masters.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';

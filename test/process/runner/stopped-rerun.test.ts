@@ -1,4 +1,4 @@
-/** What a rerun leaves of the earlier results if it is stopped. */
+/** Tests which earlier results remain after a rerun is stopped. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +7,7 @@ import { command } from '../../support/command.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { flockstep, waitUntil } from '../cli-helpers.ts';
 
-/** The first item is quick, so that the master claims the others ahead. */
+/** The first item is fast, so that the master claims the others in advance. */
 const TOOL =
   'echo $1 >>ran; if [ $1 = b ] && [ -e hold ]; then touch held; sleep 60; fi; echo of $1';
 const LINE = '--workers 1 -- sh tool {} ::: a b c d e'.split(' ');

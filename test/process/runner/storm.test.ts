@@ -1,14 +1,22 @@
 /**
- * Storms over real masters that join one directory: SIGKILL, SIGSTOP around the TTL (also of whoever holds
- * the lock of a shard), event loops that are blocked for longer than the TTL while everything else of the
- * master goes on, joins, leaves, clocks that are 40 minutes wrong, locks that begin to lie.
- * Where the locks are honest, a user also steers the job and collects garbage (test/support/storm-user.ts).
+ * Runs storms (random sequences of faults) against real masters that join one directory. The events
+ * are:
+ * - SIGKILL;
+ * - SIGSTOP for less or more than the TTL, including to a master that holds a shard's lock;
+ * - an event loop that blocks for longer than the TTL while the rest of the master keeps running;
+ * - masters joining and leaving;
+ * - clocks that are off by 40 minutes;
+ * - locks that start to "lie", meaning that they are granted to every caller.
  *
- * Short here. The long form, 8 masters, 20 000 items, 200 events:
- * FLOCKSTEP_TEST_LONG=1 node test/run.mjs process/runner/storm
+ * In storms with working locks, a simulated user also sends requests and runs `gc`
+ * (test/support/storm-user.ts).
  *
- * The witness is a log that the command itself appends to, so what ran is not taken from the word of the
- * masters; what may not have happened is in test/support/storm-judge.ts.
+ * The default storm is small. For 8 masters, 20 000 items and 200 events, run:
+ *
+ *   FLOCKSTEP_TEST_LONG=1 node test/run.mjs process/runner/storm
+ *
+ * The commands log their own executions, so the checks do not rely on the masters' reports. The
+ * invariants are in test/support/storm-judge.ts.
  */
 import assert from 'node:assert/strict';
 import { describe, test, type TestContext } from 'node:test';
@@ -39,7 +47,9 @@ const SIZE = isLong
   : { masters: 4, items: 120, events: 9, actions: 9 };
 const TTL_MS = isLong ? 3_000 : 6_000;
 const BLOCKED_MS = isLong ? 15_000 : 8_000;
-/** An event comes when its part of the items was begun, or when nothing moves for so long. */
+/**
+ * Each event fires once its share of the items has started, or after this long without progress.
+ */
 const STILL_MS = 10_000;
 const WORKERS = 2;
 
@@ -127,7 +137,10 @@ class Storm {
     while (this.living.filter(({ isGoing }) => !isGoing).length < SIZE.masters - 1) this.join();
   }
 
-  /** Each action comes once whole, so that its answer is judged. The others may be killed. */
+  /**
+   * Performs the user's actions in random order. Each kind runs to completion once, so that its
+   * response is checked. Additional actions may be killed midway.
+   */
   async steer(user: StormUser, random: SeededRandom): Promise<void> {
     const plan = Array.from({ length: SIZE.actions }, (_, at) => ({
       action: ACTIONS[at] ?? random.pick(ACTIONS),
@@ -161,9 +174,10 @@ class Storm {
   private async victim(what: string): Promise<Member | null> {
     const awake = (): Member[] =>
       this.living.filter(({ stopped, isGoing }) => stopped.length === 0 && !isGoing);
-    // Somebody is there to the end.
+    // Always leave one master to finish the job.
     if (awake().length < 2) return null;
-    // Earlier, SIGURG is not listened to and has no effect.
+    // Block only masters that have joined. Before that, the SIGURG handler may not be installed,
+    // and the signal would be ignored.
     if (what === 'block') {
       const pids = membersOf(this.fixture);
       const grown = awake().filter(({ pid }) => pids.has(pid));
@@ -193,7 +207,7 @@ class Storm {
     this.happened.set(what, (this.happened.get(what) ?? 0) + 1);
   }
 
-  /** Until that many items were begun, or nothing has moved for a while. */
+  /** Waits until `starts` commands have started, or there has been no progress for STILL_MS. */
   async progress(starts: number): Promise<void> {
     for (let seen = -1, sinceMs = performance.now(); ;) {
       const now = startsIn(this.fixture);
@@ -204,7 +218,7 @@ class Storm {
     }
   }
 
-  /** Exit statuses of all that were not killed. */
+  /** Waits for all masters, and returns the exit statuses of those that were not killed. */
   async ends(mayBreak: boolean): Promise<number[]> {
     await Promise.all(this.wakes);
     const statuses: number[] = [];
@@ -258,7 +272,9 @@ interface Lie {
   readonly environment: Readonly<Record<string, string>>;
   readonly begin: () => void;
   readonly end: () => void;
-  /** The cluster lock lies too, so a view may not come to be proved. */
+  /**
+   * If true, all locks are broken, not just the shard locks, so a new view's lock proof may fail.
+   */
   readonly everywhere: boolean;
 }
 
@@ -268,21 +284,21 @@ const weather = async (context: TestContext, name: string, lie: Lie | null): Pro
   if (lie === null) storm.user = new StormUser(context, storm, random.fork('user'));
   for (let index = 0; index < SIZE.masters; index += 1) storm.join();
   const steering = storm.user && storm.steer(storm.user, random.fork('actions'));
-  // A failure is reported where the user is awaited.
+  // Avoid an unhandled rejection. Any failure is reported when `steering` is awaited below.
   steering?.catch(() => undefined);
   const { events, items } = SIZE;
   for (let event = 0; event < events; event += 1) {
     await storm.progress(Math.floor(((event + 1) / (events + 2)) * items));
     if (event === Math.floor(events / 3)) lie?.begin();
     const isShort = storm.living.filter(({ isGoing }) => !isGoing).length < SIZE.masters / 2;
-    // In each form at least once.
+    // Ensure that even a small storm blocks an event loop at least once.
     if (event === 1) await storm.happen('block');
     else await storm.happen(isShort ? 'join' : random.pick(KINDS));
   }
   await steering;
   const statuses = await storm.ends(lie?.everywhere === true);
   lie?.end();
-  // A job with a cancelled item is complete with 1.
+  // A completed job exits with status 1 if an item was cancelled.
   const isComplete = (status: number | null): boolean => status === 0 || status === 1;
   if (storm.user?.mayHaveLeftWork === true)
     assert.ok(isComplete((await storm.join().ended).status));
@@ -298,7 +314,8 @@ const weather = async (context: TestContext, name: string, lie: Lie | null): Pro
 test('under random faults, every request takes effect and every result is published once and intact @gate', (context) =>
   weather(context, 'honest', null));
 
-// In the short form, model/storm, process/runner/ledger-claims and fault/renewal-locks have lying locks.
+// Skipped by default, because model/storm, process/runner/ledger-claims and fault/renewal-locks
+// also cover broken locks.
 describe(
   'locks that stop excluding mid-run, with no renewal',
   { skip: skipUnlessLong || shimMissing },

@@ -1,4 +1,7 @@
-/** All commands judge a result alike, by today's files and limits. */
+/**
+ * Tests that all commands agree on whether a result is outdated, based on the current files and
+ * limits.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

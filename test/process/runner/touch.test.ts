@@ -10,14 +10,17 @@ import { Shell } from '../pipeline-helpers.ts';
 
 type Line = Parameters<Shell['start']>;
 
-/** Runs a line, and returns the items that its commands have noted in `ran`. */
+/** Runs a flockstep command line, and returns the items that its commands logged in `ran`. */
 const ranBy = async (shell: Shell, ...line: Line): Promise<string[]> => {
   shell.remove('ran');
   await shell.expect(0, ...line);
   return shell.lines('ran');
 };
 
-/** Runs a line with --touch, and returns the counts of accepted, adopted and untouched items. */
+/**
+ * Runs a command line with --touch, and returns the numbers of accepted, adopted and untouched
+ * items.
+ */
 const touch = async (shell: Shell, line: string, ...rest: string[]): Promise<number[]> => {
   shell.remove('ran');
   const touching = line.replace('run', 'run --touch --json');
@@ -160,7 +163,7 @@ test('--touch adopts existing output unless a failed attempt wrote it @gate', as
   shell.write('in/half', 'first');
   await shell.expect(1, line, script);
   assert.deepEqual(await touch(shell, line, script), [0, 0, 4]);
-  // With other content the input is a new item, which has never been attempted.
+  // Changing the content makes the input a new item, which has never been attempted.
   shell.write('in/half', 'second');
   assert.deepEqual(await touch(shell, line, script), [0, 0, 4]);
 });

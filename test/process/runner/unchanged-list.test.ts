@@ -1,4 +1,7 @@
-/** A run with the same long list selects its items at once, and any change makes it scan them [P-323]. */
+/**
+ * Tests that a run reselects an unchanged long input list in one operation, and scans it item by
+ * item after any change [P-323].
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
@@ -13,7 +16,10 @@ const LINES = Array.from({ length: LONG_LIST_MIN }, (_, index) => `v${index + 1}
 
 const jobWith = (context: TestContext, lines: readonly string[]) => {
   const project = new Project(context, { list: lines.join('\n') });
-  /** Runs one item. A run that keeps the pending items at once creates the mark of that capability. */
+  /**
+   * Runs one item, and reports whether the list was reselected in one operation ('kept') or
+   * scanned. Only the former creates the marker `requires.kept-pending`.
+   */
   const runOne = async (options = ''): Promise<string> => {
     const mark = project.at(`${JOB}/requires.kept-pending`);
     rmSync(mark, { recursive: true, force: true });

@@ -1,4 +1,4 @@
-/** `run --watch`: inputs that come while the job runs, and its end by idleness. */
+/** Tests that `run --watch` picks up inputs that arrive during the run, and exits when idle. */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -48,7 +48,8 @@ test('P-150 across a view change: each watched file becomes exactly one item aft
     words(fixture, ['--masters', '2', '--member-ttl', '10', '--watch-idle', '2']),
   );
   await waitUntil(() => fixture.executions().length === 8, 'the first inputs');
-  // Found by both, some by the one that goes, and at their end when it does.
+  // Let the first inputs settle. Both masters have found some of them, and they should be complete
+  // before one master is killed.
   await new Promise((wake) => setTimeout(wake, 2_000));
   const victim = masterOf(run.child, 1);
   assert.ok(victim !== undefined);

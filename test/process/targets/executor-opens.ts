@@ -1,6 +1,7 @@
 /**
- * Loaded with `--import`. In the process of a Python executor, it makes every mount look like a shared
- * one, and appends each file that is opened for reading to the file `opens`, after the kind of its call.
+ * A preload (`--import`) for the Node process behind a Python executor. It makes every mount look
+ * like a shared file system, and logs each file opened for reading to `opens`, prefixed by the kind
+ * of call (blocking or pooled).
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,6 +1,6 @@
 /**
- * What the tests with real programs share: processes that never outlive their test,
- * the built command line, and a look at what a run has published.
+ * Shared helpers for tests that run real programs: starting processes that never outlive the test,
+ * invoking the built CLI, and reading a run's published results.
  */
 import { spawn } from 'node:child_process';
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
@@ -12,10 +12,10 @@ export { temporaryDirectory as scratchDirectory } from '../../support/fs.ts';
 export { isLong } from '../../support/long.ts';
 export { reportIn as reportOf } from '../cli-helpers.ts';
 
-/** The repository: this file runs as dist/test/process/targets/support.js. */
+/** The repository root, relative to the compiled file dist/test/process/targets/support.js. */
 export const repository = resolve(import.meta.dirname, '../../../..');
 
-/** Where a program of this name is found; '' where it is not. */
+/** Returns the program's location on PATH, or '' if it is not found. */
 export const programPath = (program: string): string =>
   (process.env['PATH'] ?? '')
     .split(delimiter)
@@ -29,7 +29,10 @@ export const programPath = (program: string): string =>
       }
     }) ?? '';
 
-/** False when all are there, else the reason to skip; as `skip` of node:test takes it. */
+/**
+ * Returns a value for node:test's `skip` option: the reason if any program is missing, otherwise
+ * false. `programs` maps program names to Debian packages.
+ */
 export function missingPrograms(programs: Readonly<Record<string, string>>): string | false {
   const missing = Object.entries(programs).filter(([program]) => programPath(program) === '');
   if (missing.length === 0) return false;
@@ -76,7 +79,8 @@ export function start(
     signalEach([-pid], 'SIGKILL');
     await ended;
   });
-  // Whoever awaits `ended` sees the error; nobody awaiting must not end the test runner.
+  // Prevent an unhandled rejection from crashing the test runner. Callers that await `ended` still
+  // see the error.
   ended.catch(() => undefined);
   if (pid === undefined) throw new Error(`cannot start ${program}`);
   return { pid, ended };
@@ -85,7 +89,7 @@ export function start(
 export const startCli = (test: TestContext, args: readonly string[]): Started =>
   start(test, [process.execPath, CLI, ...args]);
 
-/** Arguments of one of the masters that a launcher would start. */
+/** Returns the full command line for running flockstep with `args`, as a launcher would need it. */
 export const cliArgv = (args: readonly string[]): string[] => [process.execPath, CLI, ...args];
 
 export interface PublishedResult {
@@ -94,19 +98,20 @@ export interface PublishedResult {
   readonly record: { readonly token: number; readonly stdout: { readonly text: string } };
 }
 
-/** Every published record, in the order of items; throws when an item has two. */
+/** Returns all published records, sorted by item key. Throws if an item has more than one. */
 export function publishedResults(output: string, { isKilled = false } = {}): PublishedResult[] {
   const results = join(output, 'results');
   const found: PublishedResult[] = [];
   for (const fan of readdirSync(results).toSorted()) {
     for (const name of readdirSync(join(results, fan)).toSorted()) {
-      // A master that is killed while it rewrites a dead master's record leaves its temporary file.
+      // Skip temporary files, which a master leaves if it is killed while rewriting a dead master's
+      // record.
       if (/^\.[0-9a-f]{32}$/.test(name)) continue;
       const item = /^([0-9a-f]{64})\.json$/.exec(name)?.[1];
       if (item === undefined || !item.startsWith(fan))
         throw new Error(`not the name of a result: results/${fan}/${name}`);
       const bytes = readFileSync(join(results, fan, name), 'utf8');
-      // A killed master may leave a copy cut short, until the job goes on.
+      // A killed master may leave a truncated record, which remains until the job is resumed.
       if (isKilled && !bytes.endsWith('\n')) continue;
       const record = JSON.parse(bytes) as PublishedResult['record'];
       found.push({ item, bytes, record });

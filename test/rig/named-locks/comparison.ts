@@ -46,7 +46,10 @@ const computingHolder = async (start: Start): Promise<string> => {
   return 'held throughout';
 };
 
-/** The idle program is flockstep's root, so each request crosses to the other client. */
+/**
+ * Measures the time to acquire a free lock. With flockstep, the idle program is the root master, so
+ * every request travels to the other client.
+ */
 const acquisitionTime = async (start: Start): Promise<string> => {
   await start(0, 'idle');
   const timed = await start(1, 'time');

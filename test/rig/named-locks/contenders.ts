@@ -30,7 +30,7 @@ export type Action = 'idle' | 'hold' | 'compute' | 'count' | 'count-slowly' | 't
 type Event = 'ready' | 'acquired' | 'computed' | 'counted' | 'lock-ms' | 'journal-ms';
 
 export interface Contest {
-  /** A directory on the mount. */
+  /** The name of the directory on the mount that holds the lock. */
   readonly name: string;
   /** The value of `--lock`. All other options have their defaults. */
   readonly lock: 'auto' | 'names';
@@ -60,7 +60,7 @@ export class Contender {
     return contender;
   }
 
-  /** The latest value of an event, or null before the first. */
+  /** Returns the latest value reported for an event, or null if it has not occurred. */
   read(event: Event): number | null {
     const path = `${this.prefix}.${event}`;
     return existsSync(path) ? Number(readFileSync(path, 'utf8')) : null;

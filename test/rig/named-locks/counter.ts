@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { output, sleep, type Rig } from '../rig.ts';
 import { Contender, type Contest } from './contenders.ts';
 
-/** Longer than the grace period, so that a renewal of the proof falls into it. */
+/** Longer than the NFS grace period, so that a lock proof is renewed during it. */
 const RESTART_MS = 110_000;
 const INCREMENTS_PER_STEP = 10;
 

@@ -1,4 +1,4 @@
-/** Chooses the scenario of the depth `named-locks`, and the kind of lock that the mount needs. */
+/** Runs the requested `named-locks` scenario, with the `--lock` value that the mount needs. */
 import type { Rig, RigSpec } from '../rig.ts';
 import { compareLocks } from './comparison.ts';
 import { countUnderLock } from './counter.ts';

@@ -1,5 +1,6 @@
 /**
- * Outages of a rig's file server, under long commands and with default options.
+ * Scenarios in which the server of a rig (a test file system; see ../rig.ts) becomes unavailable
+ * while long commands run with default options.
  *
  * A workload survives if every program exits with status 0 and no command is restarted.
  */
@@ -18,7 +19,9 @@ import {
 } from './workloads.ts';
 
 const { memberTtlMs } = MEMBERSHIP_DEFAULTS;
-/** The commands run this long after an outage, so that a late eviction would restart them. */
+/**
+ * Commands keep running this long after an outage, so that a late eviction shows up as a restart.
+ */
 export const AFTERMATH_MS = memberTtlMs + 10_000;
 const PAUSE_MS = 45_000;
 const LATE_CLIENT_MS = 60_000;
@@ -40,7 +43,7 @@ class Timeline {
   }
 }
 
-/** Holds a fault until `body` has ended. */
+/** Injects a fault for the duration of `body`. */
 const during = async (rig: Rig, name: FaultName, body: () => Promise<void>): Promise<void> => {
   const fault = rig.faults[name] ?? assert.fail(`the rig has no fault ${name}`);
   await fault.begin();
@@ -114,7 +117,10 @@ export const pauseServer = (
   return survive(rig, place, [workload], (onBegun) => pause(rig, seconds * 1_000, onBegun));
 };
 
-/** The grace period of NFS is longer than the default interval between proofs, so one falls into it. */
+/**
+ * Restarts the server. The NFS grace period is longer than the default interval between lock
+ * proofs, so a proof occurs during it.
+ */
 const restartServer = (rig: Rig, place: string): Promise<OutageResult> =>
   survive(rig, place, [twoHostJob, group], (onBegun, timeline) =>
     during(rig, 'server-restart', async () => {
@@ -123,7 +129,9 @@ const restartServer = (rig: Rig, place: string): Promise<OutageResult> =>
     }),
   );
 
-/** The server pauses, and client a stays disconnected for a minute after b is served again. */
+/**
+ * Pauses the server, and keeps client `a` disconnected for a minute after client `b` has recovered.
+ */
 const delayOneClient = (rig: Rig, place: string): Promise<OutageResult> =>
   survive(rig, place, [twoHostJob, group], async (onBegun, timeline) => {
     const [a, b] = rig.clients;
@@ -135,7 +143,10 @@ const delayOneClient = (rig: Rig, place: string): Promise<OutageResult> =>
     await untilServed(a, timeline);
   });
 
-/** Each declared output must be the complete work of client b, and the job's records must be valid. */
+/**
+ * Checks that each declared output was written entirely by client `b`, and that the job's records
+ * are valid.
+ */
 const outputViolations = async (trial: Trial, client: Client): Promise<string[]> => {
   const run = async (...argv: string[]) =>
     (await client.start(trial.commandOn(client, argv))).ended;
@@ -150,7 +161,10 @@ const outputViolations = async (trial: Trial, client: Client): Promise<string[]>
   return violations;
 };
 
-/** Client a is disconnected until b has run every command. Only the commands of a may restart. */
+/**
+ * Disconnects client `a` until client `b` has run every command. Only the commands that were
+ * running on `a` may be restarted.
+ */
 const disconnectOneClient = async (rig: Rig, place: string): Promise<OutageResult> => {
   const trial = new Trial(rig, place, jobWithDeclaredOutputs);
   await trial.start();
@@ -162,7 +176,8 @@ const disconnectOneClient = async (rig: Rig, place: string): Promise<OutageResul
     const hasTakenOver = () => onB.read('starts').some((name) => interrupted.includes(name));
     await waitFor(hasTakenOver, 'client b to take over', LIMIT_MS);
     timeline.mark('b takes over');
-    // A command that still runs on a, or is resumed later, now writes to its output.
+    // If a command on client `a` is still running, or is resumed later, releasing it makes it write
+    // to its output.
     onA.signal('release');
     await waitFor(() => onB.read('ends').length >= COMMANDS, 'the commands on b', LIMIT_MS);
     await sleep(AFTERMATH_MS);

@@ -68,7 +68,8 @@ export const pauseUnderSubmit = async (context: TestContext, seconds: number): P
     await submitAndPause(slurm, server, seconds);
   } finally {
     server.signal('SIGCONT');
-    // The cluster finds its processes by their working directory, which unmounting hides.
+    // Kill the nodes before unmounting. `SlurmCluster` finds its processes by their working
+    // directory, which unmounting would hide.
     for (let node = 0; node < NODES; node += 1) slurm.killNode(node);
     if (isMounted(shared)) run('umount', '--lazy', shared);
     await server.stop();

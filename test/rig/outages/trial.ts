@@ -1,4 +1,7 @@
-/** One workload on the clients of a rig, from its start to the record of how it ended. */
+/**
+ * Runs one workload on the clients of a rig (a test file system; see ../rig.ts), and records its
+ * outcome.
+ */
 import { mkdtempSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { inDirectory } from '../../process/mpi-helpers.ts';
@@ -8,7 +11,10 @@ import { CREATE_INPUTS, type Workload } from './workloads.ts';
 
 /** Only a program that hangs reaches this limit. */
 export const LIMIT_MS = 300_000;
-/** An observer gives no sign that it has started. If it is slower, it starts during the outage. */
+/**
+ * How long to wait for an observer command such as `wait`, which does not signal readiness. If it
+ * takes longer, it starts during the outage.
+ */
 const OBSERVER_START_MS = 5_000;
 
 export interface TrialRecord {
@@ -27,7 +33,7 @@ const messagesIn = (stderr: string): string[] =>
 
 export class Trial {
   readonly workload: Workload;
-  /** In the order of the rig's clients. */
+  /** The command log and controls for each client, in the order of `rig.clients`. */
   readonly witnesses: readonly [Witness, Witness];
   private readonly rig: Rig;
   private readonly local: string;
@@ -79,7 +85,7 @@ export class Trial {
     const endOf = async ({ ended, isOver, kill }: Running) => {
       await Promise.race([ended, sleep(LIMIT_MS)]);
       if (!isOver()) await kill();
-      // The kernel keeps a killed process until its file call returns.
+      // A killed process may not exit until its pending file operation returns, so limit the wait.
       return Promise.race([ended, sleep(10_000).then(() => null)]);
     };
     const ends = await Promise.all(this.programs.map(endOf));

@@ -14,7 +14,7 @@ export class Witness {
     for (const log of ['starts', 'ends']) writeFileSync(join(directory, log), '');
   }
 
-  /** The name of a command, for each time that one has started or reached its end. */
+  /** Returns the logged command names, with one entry per start or completion. */
   read(log: 'starts' | 'ends'): string[] {
     return readFileSync(join(this.directory, log), 'utf8').split('\n').slice(0, -1);
   }

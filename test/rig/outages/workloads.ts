@@ -1,4 +1,7 @@
-/** The ways to use flockstep that must survive an outage. All keep the default failure detection. */
+/**
+ * The uses of flockstep that must survive a file server outage. All use the default failure
+ * detection settings.
+ */
 import { join } from 'node:path';
 import { MPI } from '../../process/mpi-helpers.ts';
 import { CLI } from '../../support/processes.ts';
@@ -28,7 +31,10 @@ export const WORK = source('work.sh');
 export const FLOCKSTEP = [process.execPath, CLI];
 const JOB_OPTIONS = ['--input', 'inputs', '--output', 'out', '--workers', '2'];
 const TWO_MASTERS = ['master', '--create', '--size', '2'];
-/** This expires before a master suspends its commands, which takes the member TTL. */
+/**
+ * This timeout is shorter than the member TTL, so it expires before the master suspends its
+ * commands.
+ */
 const TIMEOUT = ['--timeout', '25'];
 
 const job = (name: string, hosts: 1 | 2, words: readonly string[]): Workload => ({
@@ -38,7 +44,10 @@ const job = (name: string, hosts: 1 | 2, words: readonly string[]): Workload => 
   argv: [...FLOCKSTEP, ...words, ...JOB_OPTIONS, '--', WORK, '{}', '{out}'],
 });
 
-/** The log is printed at the end, so that a failure shows it. */
+/**
+ * Redirects standard error to a file on the server, and prints that file at the end so that it
+ * appears in test failures.
+ */
 const LOGGED = 'log=$(hostname).log; "$@" 2>"$log"; status=$?; cat "$log" >&2; exit $status';
 
 const withSharedLog = (workload: Workload): Workload => ({

@@ -1,6 +1,7 @@
 /**
- * CephFS: a monitor, an object store in memory and a metadata server, two FUSE clients. No manager
- * daemon, no authentication; nothing of it outlives the rig.
+ * Starts CephFS for the file system tests: a monitor, an in-memory object store, a metadata server
+ * and two FUSE clients. There is no manager daemon or authentication, and nothing outlives the
+ * test.
  */
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,9 +13,12 @@ const FSID = '6f0c9a52-0d2b-4f0e-9d62-1c9f6c3b7a10';
 const STORE = 'b1d3e0a4-52f7-4a19-8f57-0f6f5a1f2c33';
 const PORT = 3300;
 const STORE_BYTES = 512 * 1024 * 1024;
-/** A client that has been silent for so long is evicted, and its locks are free; the least value. */
+/**
+ * Ceph evicts a client and releases its locks after this much silence. This is the minimum allowed
+ * value.
+ */
 const SESSION_SECONDS = 30;
-/** The metadata server's tick, by which it makes some changes known. */
+/** The metadata server's tick interval. It propagates some changes only on a tick. */
 const TICK_SECONDS_DEFAULT = 5;
 
 interface Options {
@@ -51,7 +55,7 @@ const configuration = (directory: string, { tickSeconds }: Options): string => {
   return ['[global]', ...lines, ''].join('\n');
 };
 
-/** The daemons, and words to the monitor. */
+/** Manages the Ceph daemons, and sends commands to the monitor. */
 class Cluster {
   readonly #directory: string;
   readonly #conf: readonly string[];
@@ -108,7 +112,10 @@ class Cluster {
     return this.tell('osd', 'blocklist', 'ls').includes(`${address}:`);
   }
 
-  /** The store tells the monitor, and that all clients. */
+  /**
+   * Marks the object store as full or not, and waits for the change to reach the monitor, which
+   * notifies all clients.
+   */
   async setFull(isFull: boolean): Promise<void> {
     this.tell('tell', 'osd.0', 'injectfull', isFull ? 'full' : 'none');
     const says = (): boolean => /full osd/.test(this.tell('health'));
@@ -127,7 +134,7 @@ class Cluster {
   }
 }
 
-/** A server may evict a client: then only a new mount leads anywhere. */
+/** Manages the clients' mounts. A client that the server has evicted must be remounted. */
 class Mounts {
   readonly #cluster: Cluster;
   readonly #directory: string;
@@ -157,7 +164,8 @@ const clientsOf = (directory: string, mounts: Mounts): readonly [Client, Client]
   const client = (name: string): Client => {
     const plain = mountClient(name, join(directory, name), join(directory, `local-${name}`));
     const start: Client['start'] = async (argv) => {
-      // Its root may still be remembered; a name that nobody has is asked of the server.
+      // Detect an evicted client by looking up a nonexistent name. That request must reach the
+      // server, whereas the mount's root may be cached.
       const looked = await (await plain.start(['stat', join(plain.directory, 'nobody')])).ended;
       if (!looked.stderr.includes('No such file')) await mounts.mountAnew(name);
       return plain.start(argv);
@@ -184,7 +192,7 @@ const up = async (directory: string, options: Options): Promise<Rig> => {
   return {
     clients: clientsOf(directory, mounts),
     lockLeaseMs: SESSION_SECONDS * 1_000,
-    // What a vanished client may have changed is waited for until it is evicted.
+    // Access to files that a vanished client may have modified blocks until that client is evicted.
     hangsMs: SESSION_SECONDS * 1_000,
     isSlow: false,
     faults: {
@@ -193,7 +201,7 @@ const up = async (directory: string, options: Options): Promise<Rig> => {
         begin: async () => cut('va'),
         heal: async () => {
           heal('va');
-          // Calls under way on a client that was evicted hang for good.
+          // Remount an evicted client, because its pending operations would hang forever.
           if (cluster.hasEvicted('10.231.0.11')) await mounts.mountAnew('a');
         },
       },
@@ -213,7 +221,8 @@ const up = async (directory: string, options: Options): Promise<Rig> => {
         heal: null,
         kills: ['a'],
       },
-      // Not by filling it: a store in memory drops what comes beyond its failsafe ratio.
+      // Only mark the store as full. If really filled, the in-memory store drops writes beyond its
+      // failsafe ratio.
       'disk-full': {
         what: 'the object store made to report itself as full',
         countsFromBegun: true,

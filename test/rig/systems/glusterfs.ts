@@ -15,7 +15,7 @@ import { breakDisk, fillDisk, makeDisk } from '../disk.ts';
 import { sleep, waitFor, type Rig, type RigSpec } from '../rig.ts';
 
 const PORT = 24107;
-/** The server gives up a connection that is silent for so long, and its locks. */
+/** After this much silence, the server drops a connection and releases its locks. */
 const LOCKS_KEPT_MS = 42_000;
 
 interface Translator {
@@ -24,7 +24,7 @@ interface Translator {
   readonly options?: Readonly<Record<string, string | number>>;
 }
 
-/** A volume file: each translator stands on the one before it. */
+/** Returns the text of a volume file in which each translator is stacked on the previous one. */
 const volume = (translators: readonly Translator[]): string =>
   translators
     .map(({ name, type, options = {} }, index) => {
@@ -147,7 +147,7 @@ const up = async (directory: string): Promise<Rig> => {
         stop: () => brick.stop('SIGKILL'),
         start: async () => {
           brick = await startBrick(directory);
-          // The clients come back by themselves, within seconds.
+          // The clients reconnect automatically within seconds.
           const answers = (name: string): boolean =>
             spawnSync('stat', ['-f', join(directory, name)], { timeout: 5_000 }).status === 0;
           await waitFor(() => CLIENT_NAMES.every(answers), 'the clients to be connected again');

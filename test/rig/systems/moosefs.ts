@@ -1,4 +1,6 @@
-/** MooseFS: a master and a chunk server, two FUSE clients. */
+/**
+ * Starts MooseFS for the file system tests: its master server, a chunk server and two FUSE clients.
+ */
 import {
   copyFileSync,
   existsSync,
@@ -22,7 +24,10 @@ import { breakDisk, fillDisk, makeDisk } from '../disk.ts';
 import { sleep, waitFor, type Client, type Fault, type Rig, type RigSpec } from '../rig.ts';
 
 const [PORT_CHUNKS, PORT_CLIENTS, PORT_DATA, PORT_META] = [19420, 19421, 19422, 19419];
-/** How long the master keeps a session, and its locks, whose client is gone; its least value. */
+/**
+ * How long the MooseFS master retains a vanished client's session and locks. This is the minimum
+ * allowed value.
+ */
 const SUSTAIN_SECONDS = 60;
 const EMPTY = '/var/lib/mfs/metadata.mfs.empty';
 
@@ -67,14 +72,15 @@ const startChunkServer = (directory: string, disk: string): Daemon => {
   const path = config(join(directory, 'chunks.cfg'), {
     DATA_PATH: data,
     HDD_CONF_FILENAME: join(directory, 'hdd'),
-    // The name loopback is refused by the master: hence an address of the bridge.
+    // Use the bridge's address, because the MooseFS master rejects loopback.
     MASTER_HOST: SERVER,
     MASTER_PORT: PORT_CHUNKS,
     MASTER_RECONNECTION_DELAY: 1,
     CSSERV_LISTEN_HOST: SERVER,
     CSSERV_LISTEN_PORT: PORT_DATA,
     HDD_LEAVE_SPACE_DEFAULT: '1MiB',
-    // Its default, 0, loses what a client has synced when the chunk server's disk or kernel fails.
+    // With the default of 0, data that a client has synced is lost if the chunk server's disk or
+    // kernel fails.
     HDD_FSYNC_BEFORE_CLOSE: 1,
   });
   const log = join(directory, 'log', 'chunks');
@@ -85,7 +91,7 @@ const mountOf = async (directory: string, name: string, options: string): Promis
   const point = join(directory, name);
   mkdirSync(point, { recursive: true });
   const server = ['-H', SERVER, '-P', `${PORT_CLIENTS}`, '-S', '/'];
-  // -n drops the default options, among them the one that admits users other than root.
+  // -n drops the default mount options, so allow_other is needed to admit users other than root.
   const always = `fsname=mfs-${name},allow_other,mfsnice=0`;
   const words = ['-f', '-n', ...server, '-o', `${always}${options}`, point];
   const log = join(directory, 'log', `mount-${name}`);
@@ -96,15 +102,17 @@ const mountOf = async (directory: string, name: string, options: string): Promis
 
 const up = async (directory: string, options: string): Promise<Rig> => {
   networkOfProcesses();
-  // MooseFS takes a chunk server for full unless 640 MB are free for each write under way.
+  // The disk must be large, because MooseFS treats a chunk server as full unless 640 MB are free
+  // for each write in progress.
   const disk = makeDisk(directory, 32 * 1024);
   let master = await startMaster(directory);
   let chunks = startChunkServer(directory, disk.directory);
   const mounts = new Map<string, Daemon>();
   for (const name of CLIENT_NAMES) mounts.set(name, await mountOf(directory, name, options));
-  // Before the chunk server has registered the volume has no room.
+  // The volume has no capacity until the chunk server has registered.
   await waitFor(() => statfsSync(join(directory, 'a')).blocks > 0, 'the chunk server to register');
-  // In its first 10 s the server holds a truncate back: no deadline of a job may run meanwhile.
+  // The server delays truncation during its first 10 s. Wait for that now, so that it does not
+  // count against a job's timeouts.
   const first = join(directory, 'a', 'first');
   writeFileSync(first, 'ready', { flush: true });
   truncateSync(first, 1);

@@ -1,4 +1,7 @@
-/** NFS: a guest kernel that serves (knfsd on ext4) and two that mount; three real kernels. */
+/**
+ * Starts NFS for the file system tests, on three guest kernels: a server (knfsd on ext4) and two
+ * clients.
+ */
 import { join } from 'node:path';
 import { bootGuest, guestClient, type Guest } from '../guests.ts';
 import { cut, heal, networkOfGuests } from '../network.ts';
@@ -22,14 +25,16 @@ rpc.statd --no-notify
 const EXPORTED = `exportfs -o rw,no_root_squash,fsid=0,no_subtree_check,insecure,sync '*:${EXPORT}'`;
 
 /**
- * A restart begins two grace periods, and the server grants no new lock until both have ended.
+ * A restart starts two grace periods, and the server grants no new locks until both have ended.
  *
- * - That of nfsd also delays OPEN, REMOVE and RENAME in NFSv4. It ends early once every client that
- *   nfsdcld has recorded has reclaimed its state (`inc_reclaim_complete` in fs/nfsd/nfs4state.c).
- * - That of lockd does not depend on the clients. It would last 50 s (fs/lockd/svc.c), so it is set
- *   to the same length as nfsd's.
+ * - nfsd's grace period also delays OPEN, REMOVE and RENAME in NFSv4. It ends early once every
+ *   client recorded by nfsdcld has reclaimed its state (`inc_reclaim_complete` in
+ *   fs/nfsd/nfs4state.c).
+ * - lockd's grace period does not depend on the clients. It defaults to 50 s (fs/lockd/svc.c), so
+ *   this script sets it to match nfsd's.
  *
- * At the first start there is nothing to reclaim: nfsd skips its period, and the rig ends lockd's.
+ * On the first start there is nothing to reclaim, so nfsd skips its grace period and this script
+ * ends lockd's.
  */
 const SERVER_SETUP = `
 modprobe nfsd
@@ -70,7 +75,8 @@ const faultsOf = (directory: string, guests: Record<'srv' | 'a' | 'b', Guest>): 
   },
   'server-pause': {
     what: "SIGSTOP to the server's kernel",
-    // To its first process alone: the others are traced by it, and would not go on.
+    // Signal only the guest's main process. It traces the others, which would not resume if they
+    // were stopped too.
     begin: async () => void process.kill(guests.srv.daemon.pid, 'SIGSTOP'),
     heal: async () => void process.kill(guests.srv.daemon.pid, 'SIGCONT'),
   },
@@ -117,13 +123,13 @@ const up = async (directory: string, version: string, options: string): Promise<
   const words = `vers=${version}${options === '' ? '' : `,${options}`}`;
   const mount = `mkdir -p ${SHARED} && mount -t nfs -o ${words} ${source} ${SHARED}`;
   await Promise.all([a, b].map((guest) => guest.shell(mount)));
-  // No scenario may start during a grace period.
+  // Taking a lock waits out any grace period, so that no scenario starts during one.
   await a.shell(`flock ${SHARED}/.grace true && rm ${SHARED}/.grace`);
   const client = (guest: Guest, name: string): Rig['clients'][0] =>
     guestClient(guest, { name, directory: SHARED, local: join(directory, `local-${name}`) });
   return {
     clients: [client(a, 'a'), client(b, 'b')],
-    // NLM has no leases: locks stay until the client's kernel is up again.
+    // NFSv3's lock manager (NLM) has no leases, so a dead client's locks remain until it reboots.
     lockLeaseMs: version === '3' ? null : LEASE_SECONDS * 1_000,
     isSlow: true,
     faults: faultsOf(directory, { srv, a, b }),

@@ -1,4 +1,7 @@
-/** SMB 3.1.1: samba on this kernel, two guest kernels that mount. */
+/**
+ * Starts SMB 3.1.1 for the file system tests: Samba on the host kernel, and two guest kernels as
+ * clients.
+ */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bootGuest, guestClient, type Guest } from '../guests.ts';
@@ -9,9 +12,15 @@ import { sleep, type Rig, type RigSpec } from '../rig.ts';
 
 const PORT = 445;
 const SHARED = '/mnt/shared';
-/** Each word costs several round trips of kernels that share the processors: 10 s may be too few for a renewal. */
+/**
+ * Each message takes several round trips between kernels that compete for the CPUs, so renewing a
+ * lock proof may take more than 10 s.
+ */
 const LONG_TIMEOUTS = ['--member-ttl', '90', '--cluster-timeout', '90'];
-/** What smbd keeps for itself: directories below that of the rig. */
+/**
+ * The options that locate smbd's internal state. Each is set to a subdirectory of the test's
+ * directory.
+ */
 const KEPT = ['state directory', 'private dir', 'lock directory', 'cache directory', 'ncalrpc dir'];
 
 const configuration = (directory: string, share: string): string => {

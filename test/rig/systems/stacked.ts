@@ -1,4 +1,7 @@
-/** File systems stacked on a local directory, seen through two mounts: bindfs, overlays, and the one that lies. */
+/**
+ * Test file systems that mount one local directory twice: bindfs, overlayfs, and the "lying" FUSE
+ * file system, which simulates broken locks and stale caches.
+ */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { buildLyingFileSystem, type LyingSettings } from '../../../src/testing/faults/index.ts';
@@ -39,7 +42,7 @@ export const bindfs: RigSpec = {
   name: 'bindfs',
   title: 'bindfs with lock forwarding, twice over one directory',
   expected: { kind: 'qualifies' },
-  // Lock forwarding without threads is refused by bindfs itself.
+  // bindfs requires --multithreaded for lock forwarding.
   up: (directory) => bindfsUp(directory, ['--multithreaded', '--enable-lock-forwarding']),
 };
 
@@ -72,7 +75,7 @@ const lyingWith = (settings: LyingSettings): Omit<RigSpec, 'name' | 'title' | 'e
 export const lyingFuse: RigSpec = {
   name: 'lying-fuse',
   title: 'a FUSE file system that answers for locks and keeps them for each mount',
-  // No mount option gives it away: only the proof finds out.
+  // No mount option reveals this defect, so only the lock proof can detect it.
   expected: { kind: 'refused', status: 65, cause: /got the lock while another master held it/ },
   ...lyingWith({ locks: 'local' }),
 };
@@ -84,7 +87,10 @@ export const oneLockFuse: RigSpec = {
   ...lyingWith({ locks: 'one' }),
 };
 
-/** No cache expires during a test, so a command that trusts one fails instead of being slow. */
+/**
+ * Caches never expire during a test, so a command that relies on cached data fails instead of
+ * merely being slow.
+ */
 const HOUR_MS = 3_600_000;
 export const NFS_LIKE: LyingSettings = {
   'attributes-ms': HOUR_MS,
@@ -103,13 +109,14 @@ export const cachingFuse: RigSpec = {
 export const overlayTwins: RigSpec = {
   name: 'overlay-twins',
   title: 'two overlays over one lower directory',
-  // Each has an upper directory of its own: what one writes the other never sees.
+  // Each mount has its own upper directory, so neither sees the other's writes.
   expected: { kind: 'refused', status: 65, cause: /overlay/i },
   programs: { mount: 'mount' },
   packages: [],
   devices: [],
   up: async (directory) => {
-    // An overlay cannot lie on another one, which the root of a container often is.
+    // Use tmpfs, because an overlay cannot be stored on another overlay, and a container's root
+    // often is one.
     run('mount', '-t', 'tmpfs', 'overlays', directory);
     mkdirSync(join(directory, 'lower'));
     for (const name of CLIENT_NAMES) {

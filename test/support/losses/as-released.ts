@@ -1,6 +1,7 @@
 /**
- * Runs a job of the item `files-1` up to its commit, and then leaves its two contents as earlier releases
- * could: one is only in the stage, and one has a name in `files/` but no synced data. All else is durable.
+ * Runs a job with the single item `files-1` up to its commit, and then leaves its two output files
+ * in states that earlier releases could produce. One exists only in the staging directory, and the
+ * other has a name in `files/` but its data is not synced. Everything else is durable.
  */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

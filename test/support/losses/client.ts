@@ -1,6 +1,6 @@
 /**
- * A program that joins a job, does each item as `command` of jobs.ts would, and writes down in `told` which ones
- * it was told to be done. Two at once.
+ * A program that joins a job and processes two items at a time, in the same way as the `command`
+ * script in jobs.ts. It appends each item that flockstep confirms as done to the file `told`.
  */
 import { spawnSync } from 'node:child_process';
 import { appendFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
- * Run between two runs of a job: garbles a transaction that a snapshot covers, and keeps a copy of it. The next
- * run compacts the ledger, and must not remove that transaction.
+ * A script that runs between two runs of a job. It corrupts a ledger transaction that a snapshot
+ * already covers, and saves a copy of the original. The next run compacts the ledger, and must not
+ * remove the corrupt transaction.
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,7 +16,7 @@ interface Copy {
   readonly text: string;
 }
 
-/** Puts the copy back, if there is one. Returns what is wrong. */
+/** Restores the transaction from the copy, if there is one. Returns the problems found. */
 export const repair = async (
   directory: string,
   verify: () => Promise<{ readonly stdout: string; readonly stderr: string }>,

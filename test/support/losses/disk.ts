@@ -1,10 +1,11 @@
 /**
- * A disk in memory that remembers what was synced: the tree after any call, as a SIGKILL leaves it and as a
- * loss of power may.
+ * An in-memory disk that tracks what has been synced. After any call, it can produce the directory
+ * tree that a SIGKILL would leave, or that a power failure might leave.
  *
- * Strict: data lives by a sync of its file, a name by a sync of its directory, a directory by that of the
- * one above it. Modes are never lost. As on Linux, what a failed sync was to write stays visible and is not
- * written by the next one; of a directory it is, once the directory has changed again.
+ * The model is strict. Data is durable only after its file is synced, and the name of a file or
+ * directory only after its parent is synced. Permission bits are never lost. As on Linux, changes
+ * covered by a failed sync stay visible, but the next sync does not write them. For a directory, a
+ * later sync does write them once the directory has changed again.
  */
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -40,16 +41,19 @@ interface Directory {
   names: Map<string, Node>;
   durable: Map<string, Node>;
   entries: Entry[];
-  /** Its last sync has failed, and nothing has changed since. */
+  /** True if the directory's last sync failed and it has not changed since. */
   seemsClean: boolean;
 }
 
 type Node = File | Directory;
 
-/** Files and directories by their paths; parents first. */
+/** Files and directories, keyed by path. Parents precede their children. */
 export type Tree = ReadonlyMap<string, { readonly mode: number; readonly bytes: Buffer | null }>;
 
-/** kill: nothing is lost. power: all that was not synced. A number: some of it, as this seed draws. */
+/**
+ * What a crash loses: nothing (`kill`), everything that was not synced (`power`), or a random part
+ * of what was not synced (a number, which is the seed).
+ */
 export type Loss = 'kill' | 'power' | number;
 
 const edited = (bytes: Buffer, edit: Edit): Buffer => {
@@ -65,11 +69,14 @@ const place = (names: Map<string, Node>, { name, node }: Entry): void => {
   else names.set(name, node);
 };
 
-/** From 0 to 1, the same for the same words. */
+/** A pseudo-random number between 0 and 1 that depends only on the arguments. */
 export const chance = (...words: readonly (string | number)[]): number =>
   createHash('sha256').update(words.join(' ')).digest().readUInt32LE() / 2 ** 32;
 
-/** What is left of a file whose last edits were not synced. What was synced is there, or what replaced it. */
+/**
+ * Randomly chooses what survives of a file whose last edits were not synced. Synced data always
+ * survives, unless a later edit replaced it.
+ */
 const drawnBytes = ({ id, bytes, durable, edits }: File, seed: number): Buffer => {
   if (edits.length === 0) return durable;
   const kept = Math.min(durable.length, bytes.length);
@@ -78,7 +85,7 @@ const drawnBytes = ({ id, bytes, durable, edits }: File, seed: number): Buffer =
     () => durable,
     () => bytes,
     () => bytes.subarray(0, cut),
-    // Its size was written and its data was not.
+    // The new size reached the disk, but the data did not.
     () => Buffer.concat([bytes.subarray(0, kept), Buffer.alloc(bytes.length - kept)]),
     () => edits.filter(({ at }) => chance(seed, at) < 0.5).reduce(edited, durable),
   ];
@@ -88,7 +95,7 @@ const drawnBytes = ({ id, bytes, durable, edits }: File, seed: number): Buffer =
 export class Disk {
   private readonly nodes: Node[] = [];
   private readonly root = this.directory(0o700);
-  /** Names that are gone, of files that may still be open. */
+  /** Removed files, which may still be open, keyed by their former paths. */
   private readonly gone = new Map<string, Node>();
   private at = 0;
 
@@ -176,7 +183,8 @@ export class Disk {
         return;
       case 'copy': {
         const [from, file] = [this.file(change.path), this.file(change.target)];
-        // Whole files are copied, from their beginnings on.
+        // Assumes that files are copied whole and from the start, so both files have the same
+        // offset.
         const offset = file.position;
         this.edit(file, { at, offset, bytes: from.bytes.subarray(offset, offset + change.size) });
         file.position += change.size;
@@ -244,7 +252,7 @@ export class Disk {
     node.entries = node.entries.filter(({ at }) => at >= began);
   }
 
-  /** What stands below `path` now, after such a loss. */
+  /** The tree that would remain under `path` if the given kind of crash happened now. */
   tree(path: string, loss: Loss): Tree {
     const tree = new Map<string, { mode: number; bytes: Buffer | null }>();
     const namesOf = ({ names, durable, entries }: Directory): Map<string, Node> => {
@@ -273,7 +281,7 @@ export const writeTree = (tree: Tree, below: string): void => {
   for (const [path, { mode, bytes }] of tree)
     if (bytes === null) mkdirSync(join(below, path));
     else writeFileSync(join(below, path), bytes, { mode });
-  // Last: a directory may be closed to us.
+  // Set the modes last, because a directory's mode may deny us access to it.
   for (const [path, { mode }] of [...tree].reverse()) chmodSync(join(below, path), mode);
 };
 
@@ -285,7 +293,7 @@ const digestOf = (bytes: Buffer): string => {
   return known;
 };
 
-/** A line for each file and directory: equal trees have equal ones. */
+/** Describes a tree with one line per file or directory, so that equal trees give equal lines. */
 export const linesOf = (tree: Tree): string[] =>
   [...tree]
     .map(

@@ -1,8 +1,9 @@
 /**
- * Small jobs that are recorded and resumed. What an item does stands in its only line, which is its name too:
- * `text-1` prints a line, `silent-1` nothing, and so on. Each execution adds that line to the file `ran`, and
- * whoever was told that an item is done adds it to `told`. Some items end differently when their command is
- * given another word than `one`.
+ * Small jobs that the crash tests record and resume. Each input contains one line, which is also
+ * its name and selects the command's behaviour: `text-1` prints a line, `silent-1` prints nothing,
+ * and so on. Each execution appends that line to the file `ran`. A program that is notified that an
+ * item is done appends the line to `told`. Some items have a different outcome when the command's
+ * last argument is not `one`.
  */
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -39,14 +40,14 @@ case $label:$3 in
 esac
 `;
 
-/** What an item leaves in {out}, by the rules above. */
+/** The files that `COMMAND` writes to {out} for an item. */
 export const filesOf = (label: string): string[] =>
   label.startsWith('files-') ? [`sub/silent-of-${label}`, `text-of-${label}`] : [];
 
 const repeated = (line: string): string =>
   line.repeat(Math.ceil(LONG_BYTES / line.length)).slice(0, LONG_BYTES);
 
-/** How an item ends in the last run of its job, by the rules above. */
+/** The outcome that `COMMAND` produces for an item in the job's last run. */
 export const endingOf = (
   label: string,
   word: string,
@@ -67,13 +68,16 @@ export const endingOf = (
 export interface Job {
   readonly name: string;
   readonly inputs: readonly string[];
-  /** Files that items leave become items. */
+  /** Whether the items' output files become new items. */
   readonly hasChildren: boolean;
-  /** Programs with their words, one after the other; calls are counted in the last, which is resumed. */
+  /** The command lines to run, in order. Only the last one is crashed and resumed. */
   readonly runs: readonly (readonly string[])[];
-  /** What the commands of the last run say. */
+  /** The final argument of `COMMAND` in the last run, which the command includes in its output. */
   readonly word: string;
-  /** Words that a resume has instead of others: it need not be as patient as a run under a tracer. */
+  /**
+   * Options that override the original ones on resume. A resumed run can use shorter timeouts than
+   * a run under strace.
+   */
   readonly resumed: readonly string[];
 }
 
@@ -99,7 +103,7 @@ const job = (name: string, runs: readonly string[][], more: Partial<Job> = {}): 
   ...more,
 });
 
-/** Each way in which a second run can change how an item has ended. */
+/** A job that covers every way in which a second run can change an item's outcome. */
 const failures = (name: string, ...options: readonly string[]): Job =>
   job(
     name,
@@ -118,7 +122,7 @@ const COMPACTING = ['--shards', '1', '--snapshot-every', '2'];
 export const jobs: readonly Job[] = [
   job('one', [run('one')]),
   job('two', [run('one', '--masters', '2', '--feedback')], { hasChildren: true }),
-  // Run again by another command: the newer results count.
+  // The items are rerun with a different command, and the newer results must win.
   job('again', [run('one'), run('two', '--rerun', 'changed')], { word: 'two' }),
   job('table', [run('one', '--results', 'table')], {
     inputs: Array.from({ length: 16 }, (_, index) => `files-${index + 1}`),
@@ -131,9 +135,9 @@ export const jobs: readonly Job[] = [
     [run('one', ...COMPACTING, '--include', 'slow-[1-4]'), [damage], run('one', ...COMPACTING)],
     { inputs: Array.from({ length: 14 }, (_, index) => `slow-${index + 1}`) },
   ),
-  // Whose program is told of each item that it is done.
+  // A job whose program is notified of each item that is done.
   job('client', [[client]]),
-  // One item each, so that no sync of another item stands in for a missing one.
+  // These jobs have only one item, so that a sync for another item cannot hide a missing sync.
   job('failed', [run('one', '--max-attempts', '1')], { inputs: ['bad-1'] }),
   job('hushed', [run('one'), run('two', '--rerun', 'changed')], {
     word: 'two',
@@ -142,10 +146,10 @@ export const jobs: readonly Job[] = [
   job('upgraded', [[asReleased, ...run('one')], run('one')], { inputs: ['files-1'] }),
 ];
 
-/** A program that is not resumed: it is judged by the names that a crash leaves. */
+/** A program that is not resumed. Its test checks only which paths survive a crash. */
 export const keptNames: Job = job('kept-names', [[resolve(import.meta.dirname, 'kept-names.js')]]);
 
-/** What there is before the first run. */
+/** Creates the inputs and the command script that the first run needs. */
 export const layOut = (job: Job, directory: string): void => {
   mkdirSync(join(directory, 'in'), { recursive: true });
   for (const label of job.inputs) writeFileSync(join(directory, 'in', label), `${label}\n`);
@@ -165,7 +169,10 @@ export const hasTables = ({ runs }: Job): boolean => runs.flat().includes('table
 
 const fannedOut = (text: string): string => `${sha256(text).slice(0, 2)}/${sha256(text)}`;
 
-/** By the step of the commit path: which fsync of each run fails, as the fault shim selects it. */
+/**
+ * For each step of committing a result, the pattern with which the fault shim (a preloaded library
+ * that injects errors) selects the fsync that fails in each run.
+ */
 export const FAILING_SYNCS: Readonly<Record<string, string>> = {
   'staged-file': '1 /out/text-of-files-1$',
   'long-output': '1 /stdout$',

@@ -1,7 +1,7 @@
 /**
- * What a user has after a crash: the job is resumed from the tree that is left, by the same words, and its
- * results, `verify`, `status` and the executions that the commands have noted are compared with what was told
- * before the crash.
+ * Checks what a user gets after a crash. The job is resumed from the surviving files with the same
+ * command line. Its results, the output of `verify` and `status`, and the executions that the
+ * commands logged are then compared with what flockstep had reported before the crash.
  */
 import {
   existsSync,
@@ -22,36 +22,36 @@ import { runProgram } from './record.ts';
 import { sha256 } from '../fs.ts';
 import { command } from '../command.ts';
 
-/** What there was when it happened. */
+/** The state at the moment of a crash. */
 export interface Crash {
   readonly left: Tree;
-  /** Executions so far. */
+  /** The content of the file `ran`, which has one line per execution so far. */
   readonly ran: string;
   readonly reported: Reported;
 }
 
 export interface Reported {
-  /** Items of which somebody was told by name that they are done. */
+  /** The items that were individually reported as done. */
   readonly items: ReadonlySet<string>;
-  /** Visible results, by their paths. */
+  /** The visible results, keyed by path. */
   readonly results: ReadonlyMap<string, Buffer>;
-  /** So many had ended, as the counters said. */
+  /** The number of finished items, according to the progress counters. */
   readonly count: number;
-  /** The job itself had said that it has come to its end. */
+  /** Whether the job had reported that it was finished. */
   readonly isOver: boolean;
 }
 
-/** What is used of a result, as docs/reference/file-formats.md describes it. */
+/** The fields of a result record that these checks use. See docs/reference/file-formats.md. */
 export interface Shown {
   readonly item: string;
   readonly token: number;
   readonly name: string | null;
-  /** Of all that was printed. */
+  /** The digest covers the complete standard output. */
   readonly stdout: { readonly sha256: string; readonly file?: { readonly sha256: string } };
   readonly files: readonly { readonly name: string; readonly sha256: string }[];
 }
 
-/** null: no result, or not all of one. */
+/** Parses a result record. Returns null if it is invalid or incomplete. */
 export const shownIn = (bytes: Buffer): Shown | null => {
   try {
     return JSON.parse(bytes.toString()) as Shown;
@@ -60,14 +60,20 @@ export const shownIn = (bytes: Buffer): Shown | null => {
   }
 };
 
-/** Adopted files may be told by the path that they had. */
+/**
+ * Strips the directory, because an output file that became an item may be reported under its
+ * original path.
+ */
 export const labelOf = (name: string | null): string => (name ?? '').replace(/^.*\//, '');
 
 const RESUME_MS = 90_000;
 
 const linesIn = (text: string): string[] => text.split('\n').slice(0, -1);
 
-/** Of files by their paths: a result is a file, or the whole line of a table with the highest token of its item. */
+/**
+ * Extracts the results from pairs of path and content. A result is either a JSON file or, in a
+ * results table, the complete line with the highest token for its item.
+ */
 export const resultsAmong = (files: Iterable<readonly [string, Buffer]>): Map<string, Buffer> => {
   const results = new Map<string, Buffer>();
   const tokens = new Map<string, number>();
@@ -95,7 +101,10 @@ export const resultsBelow = (directory: string, folder = 'results'): Map<string,
   );
 };
 
-/** Contents that a record names and that are missing, or are not what their names say. */
+/**
+ * Reports the stored files that a record references but that are missing or do not match their
+ * digest.
+ */
 const wrongContents = (directory: string, { name, stdout, files }: Shown): string[] =>
   [...files, ...(stdout.file === undefined ? [] : [stdout.file])].flatMap(({ sha256: id }) => {
     const path = join(directory, 'out/files', id.slice(0, 2), id);
@@ -115,7 +124,7 @@ const wrongRecords = (job: Job, directory: string, status: 'done' | 'failed'): s
     }
     const label = labelOf(shown.name);
     const ending = endingOf(label, job.word);
-    // A line of an earlier run stays; wrongReadings shows whether it still counts.
+    // A table retains the lines of earlier runs. `wrongReadings` checks that readers ignore them.
     if (hasTables(job) && ending.status !== status) continue;
     seen.set(label, (seen.get(label) ?? 0) + 1);
     if (shown.stdout.sha256 !== sha256(ending.output)) faults.push(`${label} has another output`);
@@ -141,7 +150,10 @@ const readingsOf = async (output: string): Promise<string[]> => {
   return read.toSorted();
 };
 
-/** With the ledger each item is listed. Without it, those that have printed nothing may be left out. */
+/**
+ * Checks `readResults`. With the ledger, it must list every item. Without the ledger, it may omit
+ * items that printed nothing.
+ */
 const wrongReadings = async (job: Job, output: string): Promise<string[]> => {
   const expected = itemsOf(job)
     .map((label) => ({ label, ...endingOf(label, job.word) }))
@@ -162,7 +174,7 @@ const wrongReadings = async (job: Job, output: string): Promise<string[]> => {
 
 const LINES_REPORTED = 4;
 
-/** Without the line of counters that is rewritten. */
+/** The last few lines of standard error, excluding the progress line. */
 export const lastOf = (stderr: string): string =>
   stderr
     .replaceAll('\u001b[K', '')
@@ -208,7 +220,7 @@ const wrongPromises = (
   return faults;
 };
 
-/** What is wrong with a job that has come to its end in `directory`. */
+/** Returns the problems found in the finished job in `directory`. */
 export const faultsIn = async (
   job: Job,
   before: Pick<Crash, 'reported' | 'ran'>,
@@ -233,14 +245,17 @@ export const faultsIn = async (
   ];
 };
 
-/** Resumes the job in `directory`, which it makes and removes. Empty: nothing is wrong. */
+/**
+ * Resumes the crashed job in `directory`, which it creates and then removes. Returns the problems
+ * found, if any.
+ */
 export const judge = async (job: Job, crash: Crash, directory: string): Promise<string[]> => {
   mkdirSync(directory);
   try {
     layOut(job, directory);
     writeTree(crash.left, directory);
     writeFileSync(join(directory, 'ran'), crash.ran);
-    // Whoever was told so does not start it again.
+    // A user would not resume a job that reported it was finished, so it must already be correct.
     const early = crash.reported.isOver ? await faultsIn(job, crash, directory) : [];
     if (early.length > 0) return early.map((fault) => `over, and not resumed: ${fault}`);
     const words = job.runs.at(-1) ?? [];

@@ -1,6 +1,7 @@
 /**
- * Makes the two kinds of name that no small job makes, and adds each to `told` when the store says that
- * it is durable: a flat file of a campaign, and an {out} with too many files to list them.
+ * Creates two kinds of output that the small jobs in jobs.ts never produce: a file in an
+ * exploration's `corpus` directory, and an {out} directory with too many files to list. Appends
+ * each path to the file `told` once the result store reports that it is durable.
  */
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
@@ -10,7 +11,7 @@ import { RealOutputFiles } from '../../../src/host/fs/output-files.ts';
 import { outputLayout } from '../../../src/base/records/output-layout.ts';
 import { sha256 } from '../fs.ts';
 
-/** Saves making 100 000 files. */
+/** Pretends that {out} has too many files, to avoid creating 100 000 of them. */
 class CrowdedFiles extends RealOutputFiles {
   override async walk(): Promise<null> {
     return null;

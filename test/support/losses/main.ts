@@ -1,15 +1,21 @@
 /**
- * Crashes of small jobs at each of their file calls: killed, and with the loss of what was not synced.
+ * Simulates a crash of small jobs at each of their file system calls, both as a kill and with the
+ * loss of unsynced data.
  *
  *   node dist/test/support/losses/main.js [--job NAME,…] [--sample N] [--seed 1] [--loss kill,power,some]
  *     [--fail-sync all|STEP,…] [--fault POINT] [--until-failure]
  *   node dist/test/support/losses/main.js --record FILE [--case CALLS:LOSS]
  *
- * Without --sample each crash is tried. --fault switches a fault point on in the recorded program.
- * --fail-sync records each job once for each step (jobs.ts), with an fsync of that step failing.
- * --record tries a recording again, which a failure has left: it prints the command. LOSS: kill, power, or
- * the seed of what is lost. CALLS: a number, or a name of LANDMARKS, which needs no --record.
- * Exit status: 1 when something was lost.
+ * Without --sample, every crash is tested.
+ * - --fault enables a fault injection point in the recorded program.
+ * - --fail-sync records each job once per step (see jobs.ts), making one fsync of that step fail.
+ * - --record replays a saved recording. Each failure saves one, and prints the command to replay
+ *   it.
+ * - LOSS is `kill`, `power`, or a seed that determines what is lost.
+ * - CALLS is the number of calls before the crash, or a key of `LANDMARKS`. A key also works
+ *   without --record.
+ *
+ * Exits with status 1 if anything was lost.
  */
 import { parseArgs } from 'node:util';
 import type { FaultPoint } from '../../../src/base/errors/fault-points.ts';
@@ -44,7 +50,7 @@ const { values } = parseArgs({
 const seed = Number(values.seed);
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
 
-/** Also for the masters and workers that a run starts. */
+/** NODE_OPTIONS also reaches the masters and workers that a run starts. */
 const environment: Readonly<Record<string, string>> =
   values.fault === undefined ? {} : { NODE_OPTIONS: injecting([values.fault as FaultPoint]) };
 

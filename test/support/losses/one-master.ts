@@ -1,6 +1,7 @@
 /**
- * Two masters, one of which is killed at a file call on the way of the items, while the other one lives: that
- * one ends the job. Calls are counted from the first execution on.
+ * Runs a job with two masters, and kills one at a chosen file system call while items are being
+ * processed. The other master must finish the job. Calls are counted from the first execution of
+ * the command.
  */
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -15,9 +16,12 @@ const LIMIT_MS = 120_000;
 
 export interface Strike {
   readonly rank: 0 | 1;
-  /** So many changing calls of that master after the first execution. */
+  /**
+   * The call at which the master is killed, counting its calls that modify files after the first
+   * execution.
+   */
   readonly call: number;
-  /** The call is done, or not, or half of a write is. */
+  /** Whether the master is killed before the call, halfway through a write, or after the call. */
   readonly phase: 'before' | 'half' | 'after';
 }
 
@@ -28,7 +32,10 @@ const master = (rank: number): string[] => [
   ...['--', './command', '{}', '{out}', 'one'],
 ];
 
-/** `struck` is empty when the job was over before that call. */
+/**
+ * Runs one case. The returned `struck` describes the fatal call, and is empty if the job finished
+ * before that call.
+ */
 export const strikeOne = async (
   { rank, call, phase }: Strike,
   shim: Shim,
@@ -59,10 +66,10 @@ export const strikeOne = async (
       while (!isOver && !condition()) await sleep(5);
     };
     await until(() => ran() !== '');
-    // Commands and the worker host are programs of their own, and live.
+    // This kills only the master. Its commands and the process that starts them survive.
     shim.alone(rules, [`change kill ${phase} ${call} out/ cli/main.js`]);
     await until(() => shim.struck(rules).length > 0);
-    // A copy that is being written, or was cut short, has told nothing yet.
+    // Ignore records that are still being written or were truncated: they do not count as reported.
     const results = new Map(
       [...resultsBelow(directory)].filter(([, bytes]) => shownIn(bytes) !== null),
     );

@@ -1,4 +1,7 @@
-/** A job that was run under the tracer: all its file calls, and what its user had seen at each of them. */
+/**
+ * Records a job under strace. A recording contains all of the job's file system calls, and what its
+ * user had seen at the time of each.
+ */
 import { spawn } from 'node:child_process';
 import {
   mkdirSync,
@@ -23,17 +26,22 @@ import { removeTree } from '../remove-tree.ts';
 export interface Recording {
   readonly job: Job;
   readonly acts: readonly Act[];
-  /** Its directory and the text of the tracer: what is kept to repeat a case. */
+  /** The job's directory and the strace log, which are saved so that a case can be replayed. */
   readonly kept: { readonly root: string; readonly log: string };
 }
 
-/** Whoever is ended comes to no `finally`. */
+/**
+ * Scratch directories to remove on exit, because an interrupted process skips its `finally` blocks.
+ */
 const scratches = new Set<string>();
 process.once('exit', () => {
   for (const path of scratches) removeTree(path);
 });
 
-/** In memory where there is some for files: thousands of small ones are made and removed. */
+/**
+ * Creates a scratch directory, preferably on an in-memory file system, because the tests create and
+ * remove thousands of small files.
+ */
 export const makeScratch = (parents: readonly string[] = ['/dev/shm', tmpdir()]): string => {
   const [parent = tmpdir()] = parents.filter((each) => existsSync(each));
   const path = mkdtempSync(join(parent, 'flockstep-losses-'));
@@ -50,7 +58,7 @@ interface Program {
   readonly environment?: Readonly<Record<string, string>>;
 }
 
-/** Runs a program to its end; it and all that it started are gone then. */
+/** Runs a program to completion, and then kills any processes that it left behind. */
 export const runProgram = async ({
   words,
   cwd,
@@ -70,7 +78,7 @@ export const runProgram = async ({
     try {
       if (child.pid !== undefined) process.kill(-child.pid, 'SIGKILL');
     } catch {
-      // All have ended.
+      // All processes have already exited.
     }
   };
   process.prependOnceListener('exit', killAll);
@@ -107,7 +115,10 @@ const treeOf = (root: string, path: string): Tree => {
   return tree;
 };
 
-/** The tracer is believed because all its calls together make the tree that stands there. */
+/**
+ * Validates the trace: replaying all of its calls must reproduce the real directory tree. Returns
+ * the differences.
+ */
 const differences = (acts: readonly Act[], root: string): string[] => {
   const disk = new Disk();
   for (const act of acts) disk.apply(act);
@@ -133,7 +144,8 @@ export const recordJob = async (
   job: Job,
   { environment: given = {}, failingSync }: Conditions = {},
 ): Promise<Recording> => {
-  // On a real disk, if there is one: how things become durable may depend on the file system.
+  // Use a real disk if possible, because the way flockstep makes data durable may depend on the
+  // file system.
   const scratch = realpathSync(makeScratch([tmpdir()]));
   const root = join(scratch, 'job');
   const log = join(scratch, 'log');

@@ -1,4 +1,7 @@
-/** Every crash that a recording holds, those of them that are worth a resume, and what became of each. */
+/**
+ * Enumerates the possible crashes in a recording of a job's file system calls, selects the ones
+ * worth testing, and resumes the job from each.
+ */
 import { createHash } from 'node:crypto';
 import { join, relative } from 'node:path';
 import { Disk, chance, linesOf, type Loss, type Tree } from './disk.ts';
@@ -7,15 +10,18 @@ import { keepRecording, makeScratch, type Recording } from './record.ts';
 import { removeTree } from '../remove-tree.ts';
 
 export interface Case {
-  /** So many calls had ended. */
+  /** The number of calls that had completed before the crash. */
   readonly calls: number;
   readonly loss: Loss;
-  /** The last one. */
+  /** A description of the last completed call. */
   readonly last: string;
   readonly crash: Crash;
 }
 
-/** some: what is lost is drawn. */
+/**
+ * The kinds of crash. `kill` loses nothing, `power` loses all unsynced changes, and `some` loses a
+ * random subset of them.
+ */
 export const LOSSES = ['kill', 'power', 'some'] as const;
 export type Losses = (typeof LOSSES)[number];
 
@@ -23,7 +29,7 @@ const lossOf = ({ loss }: Case): Losses => (typeof loss === 'number' ? 'some' : 
 
 export interface Failure {
   readonly faults: readonly string[];
-  /** One line: which call, which loss, what is wrong, and how to see it again. */
+  /** One line that gives the call, the kind of loss, the problems, and how to reproduce them. */
   readonly text: string;
 }
 
@@ -37,17 +43,23 @@ const resultsIn = (tree: Tree): Map<string, Buffer> => {
   return new Map([...resultsAmong(files)].filter(([, bytes]) => shownIn(bytes) !== null));
 };
 
-/** Counters rewrite one line; the report at the end counts too. */
+/**
+ * The highest number of finished items reported, either by the progress line (`words`) or by the
+ * final report.
+ */
 const countIn = (words: string, report: string): number => {
   const counts = [...words.matchAll(/ (\d+)\/\d+ items/g)].map(([, count]) => Number(count));
   const ended = /"published":(\d+),"failed":(\d+)/.exec(report);
   return Math.max(0, ...counts, ended === null ? 0 : Number(ended[1]) + Number(ended[2]));
 };
 
-/** Claims come before the first execution, and are part of the way of an item. */
+/**
+ * Crash points start this many calls before the first execution, so that they cover the claiming of
+ * items.
+ */
 const CLAIM_CALLS = 40;
 
-/** Where the last run begins, and its first execution. */
+/** The indexes of the calls at which the last run starts and first executes a command. */
 const bordersOf = ({ acts }: Recording): { readonly begins: number; readonly runs: number } => {
   const begins = acts.findLastIndex(
     ({ text }) => text === 'resize words' || text === 'create words',
@@ -60,7 +72,10 @@ interface Moment extends Omit<Case, 'loss' | 'crash'> {
   readonly crash: (loss: Loss) => Crash;
 }
 
-/** After each call on the way of the items. A moment is over when the next one is asked for. */
+/**
+ * Yields a crash point after each call made while items are processed. Each is valid only until the
+ * next is requested.
+ */
 function* momentsOf(recording: Recording): Generator<Moment> {
   const { acts } = recording;
   const { begins, runs } = bordersOf(recording);
@@ -70,7 +85,7 @@ function* momentsOf(recording: Recording): Generator<Moment> {
   for (const [index, act] of acts.entries()) {
     disk.apply(act);
     if (index === begins) before = resultsIn(disk.tree('out', 'kill'));
-    // What was counted before the first execution is of an earlier run.
+    // Skip the counts printed before the first execution, because they describe an earlier run.
     if (index <= runs) spoken = textAt(disk, 'words').length;
     if (index < Math.max(begins, runs - CLAIM_CALLS)) continue;
     const visible = [...resultsIn(disk.tree('out', 'kill'))].filter(
@@ -90,8 +105,8 @@ function* momentsOf(recording: Recording): Generator<Moment> {
 }
 
 /**
- * One case for each tree that a loss leaves. Of the calls that leave equal trees it is the last one: more was
- * told by then.
+ * Returns one case for each distinct tree that a crash can leave. If several crash points leave the
+ * same tree, the last is used, because the most had been reported by then.
  */
 export const casesOf = (recording: Recording, losses: readonly Losses[], seed: number): Case[] => {
   const cases = new Map<string, Case>();
@@ -111,7 +126,7 @@ export const caseAt = (recording: Recording, calls: number, loss: Loss): Case =>
   throw new Error(`call ${calls} is none of those on the way of the items`);
 };
 
-/** Recognises a crash point by what was told, or by what the crash leaves. */
+/** Recognises a crash point by what had been reported to the user, or by the files that survive. */
 export type Landmark = (reported: Reported, left: Tree) => boolean;
 
 const hasResult =
@@ -119,18 +134,27 @@ const hasResult =
   ({ results }: Reported): boolean =>
     [...results.values()].some(fits);
 
-/** The item is committed, and nothing that follows its commit is synced yet. */
+/**
+ * Matches when the first item with output files is committed, but nothing after its commit is
+ * synced yet.
+ */
 export const isAtFirstFiles = hasResult((record) => record.includes('"text-of-files-'));
 /** Likewise for a record that is too large for the ledger. */
 export const isAtFirstLong = hasResult((record) => record.includes('"long-1 says'));
-/** The ledger has ended an item without a commit, so no master repeats what came before. */
+/**
+ * Matches when the ledger has finished an item without a `commit` operation, so that no master will
+ * repeat the preceding writes.
+ */
 export const isAtFirstEnding: Landmark = (_, left) =>
   [...left].some(
     ([path, { bytes }]) =>
       path.includes('/ledger/') && /"kind":"(complete|fail)"/.test(String(bytes)),
   );
 
-/** Crash points that recordings have, although the numbers of their calls differ. */
+/**
+ * Named crash points, which can be found in different recordings even though their call numbers
+ * vary.
+ */
 export const LANDMARKS: Readonly<Record<string, Landmark>> = {
   'first-result': ({ results }) => results.size > 0,
   'first-files': isAtFirstFiles,
@@ -147,12 +171,12 @@ export const firstCase = (recording: Recording, fits: Landmark, loss: Loss): Cas
   throw new Error('the recording has no such crash point');
 };
 
-/** Its call. Names that are drawn anew by each run are equal here. */
+/** Classifies a case by its last call, masking the IDs and numbers that vary between runs. */
 const kindOf = ({ last }: Case): string => last.replaceAll(/[0-9a-f]{32,}|\d+/g, '#');
 
 /**
- * `count` of each loss: one after the end of the job, and others as the seed draws them, each kind of call once
- * before one is there twice.
+ * Samples `count` cases for each kind of loss: one after the job has finished, and the others at
+ * random. Every kind of call is sampled once before any is sampled twice.
  */
 export const sampleOf = (cases: readonly Case[], count: number, seed: number): Case[] => {
   const seen = new Map<string, number>();
@@ -172,7 +196,7 @@ export const sampleOf = (cases: readonly Case[], count: number, seed: number): C
 };
 
 const main = join(import.meta.dirname, 'main.js');
-/** Recordings of what has failed stay here, with what was built. */
+/** Recordings of failed cases are saved here, in the build directory. */
 const KEPT = join(import.meta.dirname, '../../../losses');
 
 const lossInWords = (loss: Loss): string => {
@@ -180,10 +204,12 @@ const lossInWords = (loss: Loss): string => {
   return loss === 'power' ? 'without what was not synced' : 'without some of what was not synced';
 };
 
-/** Most of a resume is waiting for signs of life of those who are gone. */
+/**
+ * Cases run concurrently, because a resumed run mostly waits for heartbeats from the dead masters.
+ */
 const AT_ONCE = 4;
 
-/** Resumes each case. `onEach` hears of every one as it ends. */
+/** Resumes the job from each case, and calls `onEach` as each one finishes. */
 export const strike = async (
   recording: Recording,
   cases: readonly Case[],

@@ -1,15 +1,16 @@
 /**
- * File calls of a process tree, in order, as strace has seen them: what they changed below one directory, with
- * the data, and what they made durable.
+ * Parses the strace log of a process tree into an ordered list of file system calls ("acts"). Each
+ * records what it changed under one directory, including the data, or what it made durable.
  *
- * A call counts from its end on. One that syncs covers what had ended when it began, so `began` is kept.
+ * A call takes effect when it returns. A sync covers only the calls that had returned when it
+ * started, so each act also records its start in `began`.
  */
 import { spawnSync } from 'node:child_process';
 import { resolve } from 'node:path';
 
 export type Change =
   | { readonly kind: 'create'; readonly path: string; readonly mode: number }
-  /** Opened for writing: where a write without an offset goes from now on. */
+  /** A file was opened for writing. This determines where later writes without an offset go. */
   | {
       readonly kind: 'open';
       readonly path: string;
@@ -20,29 +21,32 @@ export type Change =
   | {
       readonly kind: 'write';
       readonly path: string;
-      /** null: where the file stands. */
+      /** Null means the current file position. */
       readonly offset: number | null;
       readonly bytes: Buffer;
     }
   | { readonly kind: 'resize' | 'grow'; readonly path: string; readonly size: number }
-  /** So many bytes more of one file in another. */
+  /** The next `size` bytes of `path` were copied to `target`. */
   | { readonly kind: 'copy'; readonly path: string; readonly target: string; readonly size: number }
   | { readonly kind: 'mkdir'; readonly path: string; readonly mode: number }
   | { readonly kind: 'chmod'; readonly path: string; readonly mode: number }
   | { readonly kind: 'rename' | 'link'; readonly path: string; readonly target: string }
   | { readonly kind: 'unlink' | 'rmdir' | 'sync'; readonly path: string }
-  /** The fault shim has answered an fsync with an error. */
+  /** The fault shim (a preloaded library that injects errors) made an fsync fail. */
   | { readonly kind: 'failed-sync'; readonly path: string };
 
 export interface Act {
-  /** Acts that had ended when this call began. */
+  /** The number of acts that had completed when this call started. */
   readonly began: number;
-  /** As people read it: the call and its paths below the directory. */
+  /** A readable description: the call and its paths, relative to the recorded directory. */
   readonly text: string;
   readonly changes: readonly Change[];
 }
 
-/** Calls that change files and that nothing here understands must be seen too: they are refused by name. */
+/**
+ * The system calls to trace. The list includes modifying calls that the parser does not support, so
+ * that they cause an error instead of going unnoticed.
+ */
 const CALLS = [
   'open',
   'openat',
@@ -80,13 +84,13 @@ const CALLS = [
   'symlinkat',
 ];
 
-/** Before the words of a program. */
+/** The strace command to put in front of a program's command line. */
 export const tracer = (log: string): string[] => [
   ...['strace', '-f', '--seccomp-bpf', '-qq', '-xx', '-y', '-s', '4000000'],
   ...['-e', `trace=${CALLS.join(',')}`, '-e', 'signal=none', '-o', log],
 ];
 
-/** A tracer may be missing, or forbidden here. */
+/** Whether strace is installed and permitted to run here. */
 export const isTraceable = (): boolean => {
   const [program = '', ...words] = tracer('/dev/null');
   return spawnSync(program, [...words, 'true']).status === 0;
@@ -95,15 +99,18 @@ export const isTraceable = (): boolean => {
 const unhex = (text: string): Buffer => Buffer.from(text.replaceAll('\\x', ''), 'hex');
 
 interface Word {
-  /** Of a string: its bytes. */
+  /** The bytes of a string argument. */
   readonly bytes?: Buffer;
-  /** Of a descriptor: its path. */
+  /** The path of a file descriptor argument. */
   readonly path?: string;
-  /** Anything else, and the number of a descriptor. */
+  /** The number of a file descriptor, or the text of any other argument that is not a string. */
   readonly text: string;
 }
 
-/** Arguments with their nesting forgotten: strings, descriptors with their paths, and other words. */
+/**
+ * Splits a call's arguments into a flat list of strings, file descriptors with their paths, and
+ * other words.
+ */
 const wordsOf = (text: string): Word[] => {
   const words: Word[] = [];
   for (let at = 0; at < text.length;) {
@@ -128,7 +135,10 @@ const wordsOf = (text: string): Word[] => {
 
 const DELETED = / ?\(deleted\)$/;
 
-/** Paths of a call that names files: each below the directory that stands before it, if there is one. */
+/**
+ * The path arguments of a call. Each is resolved against the preceding directory descriptor, if
+ * there is one.
+ */
 const pathsIn = (words: readonly Word[], cwd: string): string[] => {
   let base = cwd;
   const paths: string[] = [];
@@ -241,7 +251,10 @@ const changesOf = (
   }
 };
 
-/** The rules of the fault shim, in the recorded directory, so that its notes are traced in their order. */
+/**
+ * The fault shim's rules file. It is in the recorded directory so that the shim's log of injected
+ * faults, which is next to it, is traced in order with the other calls.
+ */
 export const SHIM_RULES = 'rules';
 
 const failedSyncsIn = (changes: readonly Change[], root: string): Change[] =>
@@ -254,7 +267,7 @@ const failedSyncsIn = (changes: readonly Change[], root: string): Change[] =>
 const LINE = /^(\d+) +(?:<\.\.\. (\w+) resumed>|(\w+)\()/;
 const UNFINISHED = ' <unfinished ...>';
 
-/** Of all that the calls did, what concerns `root`; its paths start there. */
+/** Returns the calls in `log` that affect `root`, with their paths relative to `root`. */
 export const actsOf = (log: string, root: string): Act[] => {
   const acts: Act[] = [];
   const begun = new Map<string, { readonly text: string; readonly began: number }>();
@@ -277,14 +290,15 @@ export const actsOf = (log: string, root: string): Act[] => {
     const text = `${earlier?.text ?? ''}${rest}`;
     const end = text.lastIndexOf(' = ');
     const result = text.slice(end + 3);
-    // A relative path is below the directory in which all began.
+    // Relative paths are under `root`, where the traced program was started.
     const isAbout = text.includes(hexRoot) || call === 'sync' || /^"(?!\\x2f)/.test(text);
     if (end < 0 || !/^\d/.test(result) || !isAbout) continue;
     const words = wordsOf(text.slice(0, end));
     const [about = { text: result }] = wordsOf(result);
-    // A symbolic link elsewhere may name the directory, as the mark of a starting run does.
+    // Skip symbolic links that only point into `root`, such as the marker that a starting run
+    // creates.
     if (call.startsWith('symlink') && !inside(pathsIn(words, root)[1] ?? root)) continue;
-    // Pipes, sockets and terminals are no files.
+    // Skip writes to pipes, sockets and terminals.
     if (/^p?writev?/.test(call) && !inside((words[0]?.path ?? '').replace(DELETED, ''))) continue;
     const changes = changesOf({ call, words, result: about }, root).flatMap((change): Change[] => {
       if ('target' in change) {

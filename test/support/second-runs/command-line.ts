@@ -1,4 +1,4 @@
-/** The product as a user has it: real command lines, workers, signals and kills. */
+/** Runs flockstep as a user would, with real command lines, workers, signals and kills. */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -12,7 +12,10 @@ import { isRunning, signalEach, withDescendants } from '../processes.ts';
 
 const linesOf = (text: string): string[] => text.split('\n').slice(0, -1);
 
-/** As when the node fails: no process of the run can answer the death of another. */
+/**
+ * Simulates a node failure. All processes are stopped first, so that none can react to another's
+ * death.
+ */
 const killAll = async ({ child }: Running): Promise<void> => {
   assert.ok(child.pid !== undefined);
   const pids = withDescendants(child.pid);

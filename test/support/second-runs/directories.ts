@@ -1,4 +1,7 @@
-/** The part of the model that tells input directories apart, and notices their moves. */
+/**
+ * The part of the reference model (model.ts) that identifies input directories and detects when
+ * they move.
+ */
 import { basename, relative, resolve } from 'node:path';
 import type { Request } from './terms.ts';
 
@@ -6,7 +9,10 @@ interface Directory {
   readonly id: number;
   path: string;
   fromOutput: string;
-  /** The last run that named it as an input directory; 0 while only lists have named its files. */
+  /**
+   * The last run that used this as an input directory, or 0 if its files have only appeared in file
+   * lists.
+   */
   run: number;
   moves: number;
 }

@@ -1,11 +1,14 @@
-/** The input directories of a seeded user: edits them, names them in a command line, and moves them. */
+/**
+ * The input directories of a simulated user, who randomly edits them, passes them on command lines
+ * and moves them.
+ */
 import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { SeededRandom } from '../../../src/testing/sim/index.ts';
 import { CONTENTS, leftBy } from './solver.ts';
 import type { Input } from './terms.ts';
 
-/** Few, so that names repeat between directories. */
+/** The list is short so that names repeat between directories. */
 const NAMES = ['a.txt', 'b.txt', 'c.raw', 'd.raw', 'sub/a.txt', 'sub/e.raw'];
 const DIRECTORIES_MAX = 3;
 
@@ -17,13 +20,13 @@ const FILTERS: readonly { words: string[]; admits: (name: string) => boolean }[]
 ];
 
 interface Directory {
-  /** Below the job's folder. */
+  /** Relative to the job's working directory. */
   path: string;
-  /** By name: the contents that the file has had, the present one last. */
+  /** Maps each file name to the successive contents of the file, ending with the current one. */
   readonly files: Map<string, string[]>;
-  /** The best of the ways in which runs have named it. */
+  /** The most informative way in which any run has referred to this directory. */
   knownAs: 'nothing' | 'absolute list' | 'relative list' | 'directory';
-  /** What has moved since the job last recorded where it is. */
+  /** What has moved since the job last recorded this directory's location. */
   moved: ('job' | 'output' | 'input')[];
 }
 
@@ -42,15 +45,21 @@ const childOf = (text: string): Input | null => {
 export class Files {
   /** The working directory of every command line. */
   job: string;
-  /** Below `job`. */
+  /** The output directory, relative to `job`. */
   output = 'out';
-  /** The files that the last input options named are where and what they were, as the job sees them. */
+  /**
+   * Whether the files specified by the last input options still have the same locations and
+   * contents, from the job's point of view.
+   */
   isAsNamed = true;
   private readonly random: SeededRandom;
   private readonly note: (action: string) => void;
   private readonly directories: Directory[] = [];
   private lastNumber = 0;
-  /** The job, its output or an input directory has moved since the last run on files. */
+  /**
+   * Whether the job, its output or an input directory has moved since the last run with file
+   * inputs.
+   */
   private hasMoved = false;
 
   constructor(base: string, random: SeededRandom, note: (action: string) => void) {
@@ -81,7 +90,10 @@ export class Files {
     if (random.chance(0.5)) this.write(directory, random.pick(NAMES), contents);
   }
 
-  /** Only moves after which the manual says what each directory is. */
+  /**
+   * Moves a random directory, but only in cases where the manual specifies how each directory is
+   * identified afterwards.
+   */
   move(): void {
     const { random } = this;
     const known = this.directories.filter(({ knownAs }) => knownAs !== 'nothing');
@@ -120,7 +132,10 @@ export class Files {
     };
   }
 
-  /** A list does not tell the job that a directory has moved. */
+  /**
+   * Whether the directory's files can be passed in a file list. A job cannot detect from a list
+   * that a directory has moved.
+   */
   private canBeListed({ moved }: Directory): boolean {
     return moved.length <= 1 && !moved.includes('input');
   }
@@ -135,7 +150,7 @@ export class Files {
       directory.moved = [];
     }
     const options = directories.flatMap(({ path }) => ['--input', this.spell(path)]);
-    // A new job refuses patterns that leave no file.
+    // A new job rejects patterns that filter out every file.
     const isFiltered = filter !== undefined && admitted.length > 0;
     return {
       options: isFiltered ? [...options, ...filter.words] : options,
@@ -186,7 +201,7 @@ export class Files {
     });
   }
 
-  /** Often with the names and contents of an earlier one. */
+  /** Adds an input directory, often with the same file names and contents as the previous one. */
   private addDirectory(): void {
     const { random } = this;
     const like = this.directories.at(-1)?.files;
@@ -217,7 +232,10 @@ export class Files {
     this.job = to;
   }
 
-  /** One level deeper, so that the inputs are elsewhere as seen from it. */
+  /**
+   * Moves the output directory one level deeper, so that the relative paths from it to the inputs
+   * change.
+   */
   private moveOutput(): void {
     const to = join(this.fresh('disk'), this.output);
     this.rename(this.output, to);

@@ -1,8 +1,10 @@
 /**
- * The product inside this process: its parser, inputs, ledger, dry run and results on real files.
+ * Runs flockstep inside this process, using its real parser, inputs, ledger, dry run and results on
+ * real files.
  *
- * Imitated: the workers, which do what the script would, and a kill, which puts the output directory back as it
- * was at that moment. The probes of the file system are skipped. It changes the working directory meanwhile.
+ * Workers are simulated by a function that behaves like the test script. A kill is simulated by
+ * restoring the output directory to its state at that moment. The file system probes are skipped.
+ * The working directory is changed for the duration of a run.
  */
 import { cpSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -34,7 +36,10 @@ import { fails, inputOf, leftBy, versionIn } from './solver.ts';
 import type { Invocation, Observation, Product } from './terms.ts';
 
 const RUN_MS_MAX = 60_000;
-/** Masters watch the registers of killed ones for less than this. Their clocks skip it. */
+/**
+ * A new master waits less than this for heartbeats from killed masters. Its clock is advanced by
+ * this amount to skip the wait.
+ */
 const SILENCE_MS = 15_000;
 
 type Execute = (argv: readonly string[]) => Promise<{ line: string; exitStatus: number }>;
@@ -86,7 +91,10 @@ class FunctionPool implements WorkerPool {
   }
 }
 
-/** File operations that other threads have begun may still change the tree. */
+/**
+ * Copies a tree, with retries, because file operations in progress on other threads may still
+ * change it.
+ */
 const copyAtRest = (from: string, to: string): void => {
   for (let tries = 1; ; tries += 1) {
     Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
@@ -143,7 +151,7 @@ class Run {
       locks: new FileLocks(settings.dir),
       probes: async () => '',
       programs: () => programsOf(options.command),
-      // The number of the run stands for the process, so that the masters of earlier runs are gone.
+      // Use the run number as the PID, so that the masters of earlier runs appear to have exited.
       identity: { observe: () => ({ ...host.identity.observe(), pid: run }) },
       isMissing: ({ pid }: { readonly pid: number }) => pid !== run,
     };

@@ -1,9 +1,11 @@
 /**
- * Plays sequences on masters in this process: `node main.js FIRST COUNT`. Prints each failure, and at the end
- * one line of JSON. It is a program of its own because the test runner slows down every promise.
+ * Tests random sequences of runs on masters in this process: `node main.js FIRST COUNT`. Prints
+ * each failure, and then a one-line JSON summary. This is a separate program because the test
+ * runner slows down every promise.
  *
- * Workers and kills are imitated. Not covered: an interruption before all inputs are listed, `--watch`,
- * masters with different inputs, and a run without input options after its files have changed.
+ * Workers and kills are simulated. Not covered: an interruption before all inputs are listed,
+ * `--watch`, masters with different inputs, and a run without input options after its files have
+ * changed.
  */
 import { inProcess } from './in-process.ts';
 import { emptyTally, playSequence } from './sequence.ts';

@@ -1,30 +1,36 @@
-/** What docs/reference/identity.md promises, as a program. It uses nothing of the product. */
+/**
+ * An executable model of the rules in docs/reference/identity.md. It uses none of the code under
+ * test.
+ */
 import { Directories } from './directories.ts';
 import type { Forecast, Input, Request, Row } from './terms.ts';
 
 interface Item {
   readonly input: Input;
-  /** The file, or the values, whatever the content. */
+  /** Identifies the file or the values, independently of the content. */
   readonly source: string;
-  /** Of the items with one slot, `results` lists the one that was named last. */
+  /**
+   * Like `source`, but changes when the input directory moves. Among items with the same slot,
+   * `results` lists the most recently selected one.
+   */
   readonly slot: string;
   ending: { status: Row['status']; output: string; command: string; revision: number } | null;
   /** The result that the item keeps while it waits for its rerun. */
   kept: Item['ending'];
-  /** A command has started on it in some run, or may have. */
+  /** Whether a command has started, or may have started, for this item in any run. */
   hasBegun: boolean;
 }
 
 export class Model {
   private readonly directories = new Directories();
-  /** In the order in which they were last named. */
+  /** The items, in the order in which they were last selected. */
   private readonly items = new Map<string, Item>();
   private readonly selection = new Set<Item>();
   private revision = 0;
-  /** The command and `--rerun` of the last run, if that was interrupted. */
+  /** The command and `--rerun` value of the last run, or null unless that run was interrupted. */
   private interrupted: string | null = null;
 
-  /** Selects the items of a run, and says what a dry run must say. */
+  /** Selects the items of a run, and returns what a dry run is expected to report. */
   begin(request: Request, exists: (path: string) => boolean): Forecast {
     const { inputs, command, rerun, retryFailed } = request;
     if (this.interrupted !== `${command} ${rerun}`) this.revision += 1;
@@ -47,7 +53,7 @@ export class Model {
     return this.having(undefined).map(({ input }) => input.label);
   }
 
-  /** The command of an open item has ended, and its result is stored. */
+  /** Records that an open item's command has finished and its result is stored. */
   finish(label: string, request: Request): void {
     const item = this.having(undefined).find(({ input }) => input.label === label);
     if (item === undefined) throw new Error(`"${label}" was not allowed to run`);
@@ -57,7 +63,10 @@ export class Model {
     if (feedback) this.follow(item, request);
   }
 
-  /** A killed master has held the items that it started, and may have held any other open one. */
+  /**
+   * Records a kill. The master held leases on the items that it started, and possibly on any other
+   * open item.
+   */
   kill(started: readonly string[], rows: readonly Row[]): void {
     for (const item of this.having(undefined)) {
       const shown = this.shownFor(item);
@@ -83,7 +92,10 @@ export class Model {
     });
   }
 
-  /** Until an item begins, its earlier result is listed, or else that of its file's earlier content. */
+  /**
+   * The outcome that `results` lists for an item. Until the item starts, this is its previous
+   * result, or else the result for its file's previous content.
+   */
   private shownFor(item: Item): Item['ending'] {
     if (item.hasBegun || !this.selection.has(item)) return item.ending ?? item.kept;
     const earlier = [...this.items.values()].findLast(

@@ -1,8 +1,10 @@
 /**
- * Plays the sequence of one seed on the product and on the model, and compares the two after each run.
+ * Executes a random sequence of runs on both flockstep and the reference model, and compares them
+ * after each run.
  *
- * Of an interrupted run the model is told which commands ended; it refuses one that it would not have run.
- * Not covered: an interruption before all inputs are listed, `--watch`, and masters with different inputs.
+ * For an interrupted run, the model is given the commands that finished, and rejects any that it
+ * would not have run. Not covered: an interruption before all inputs are listed, `--watch`, and
+ * masters with different inputs.
  */
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, realpathSync } from 'node:fs';
@@ -75,7 +77,10 @@ const playRun = async (
   return observation;
 };
 
-/** Rejects with the seed and all actions up to the first difference. */
+/**
+ * Executes the sequence for one seed. On the first difference, rejects with the seed and all
+ * actions so far.
+ */
 export const playSequence = async (seed: number, product: Product, tally: Tally): Promise<void> => {
   const memory = existsSync('/dev/shm') ? '/dev/shm' : tmpdir();
   const base = realpathSync(mkdtempSync(join(memory, 'flockstep-runs-')));

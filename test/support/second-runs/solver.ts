@@ -1,8 +1,10 @@
 /**
- * The command of all sequences, `./solve MODE {out} INPUT…`: as a script for real workers, and as functions.
+ * The command that all test sequences run, `./solve MODE {out} INPUT…`. It exists both as a script
+ * for real workers and as equivalent functions.
  *
- * It prints the number of the run and a label of its input. An input with "bad" before its first "+" fails
- * under even versions of the script. What follows the first "+" of a file is left in {out}, behind a "=".
+ * It prints the run number and a label for its input. An input with "bad" before its first "+"
+ * fails if the script's version is even. The text after the first "+" in an input file is written
+ * to {out}, prefixed with "=".
  */
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
@@ -10,7 +12,7 @@ import { basename, relative, resolve } from 'node:path';
 
 export const SCRIPT = 'solve';
 
-/** Few, so that contents repeat within a directory and between directories. */
+/** The list is short so that contents repeat within and between directories. */
 export const CONTENTS = ['one', 'two', 'bad', 'bad2', 'one+x', 'two+y+x', 'three+bad+z'];
 
 export const scriptText = (version: number): string => `#!/bin/sh
@@ -47,7 +49,10 @@ const descendantsOf = (text: string): string[] => {
   return left === null ? [] : [left, ...descendantsOf(left)];
 };
 
-/** By digest, because a dry run after a kill may name such a file before it is published. */
+/**
+ * The contents that the command can write to {out}, keyed by digest. After a kill, a dry run may
+ * refer to such a file before it is published.
+ */
 const LEFT = new Map(
   CONTENTS.flatMap(descendantsOf).map((text) => [
     createHash('sha256').update(`${text}\n`).digest('hex'),
@@ -55,7 +60,7 @@ const LEFT = new Map(
   ]),
 );
 
-/** What the script makes of these words of a command. */
+/** The input text and label that the script derives from these arguments. */
 export const inputOf = (argv: readonly string[], cwd: string): { text: string; label: string } => {
   const words = argv.slice(3).join(' ');
   const path = resolve(cwd, words);

@@ -1,32 +1,38 @@
-/** What the user, the model and the two ways to run the product tell each other. */
+/**
+ * The types shared by the simulated user, the reference model and the two ways of running flockstep
+ * (command-line.ts and in-process.ts).
+ */
 
 export interface Input {
-  /** Real path of the input directory of a file; null for values and for what a command has left. */
+  /**
+   * The real path of a file's input directory, or null for values and for files that a command
+   * created.
+   */
   readonly directory: string | null;
   /** Path below the directory, or the values with their columns in a fixed order. */
   readonly name: string;
   readonly content: string;
   /** What the command logs when it starts on this input. Unique within a run. */
   readonly label: string;
-  /** The file that the command leaves when it succeeds. */
+  /** The output file that the command creates when it succeeds. */
   readonly child: Input | null;
 }
 
 /** A line of `results`. */
 export interface Row {
   readonly status: 'done' | 'failed';
-  /** The number of the run, then the label. */
+  /** The run number, followed by the input's label. */
   readonly output: string;
   readonly current: boolean;
 }
 
-/** What a command line means. */
+/** The meaning of a command line, in the form that the model takes. */
 export interface Request {
-  /** Null: no input option. */
+  /** Null if the command line has no input option. */
   readonly inputs: readonly Input[] | null;
-  /** There is an `--input`. */
+  /** Whether the command line has `--input`. */
   readonly namesFiles: boolean;
-  /** Real paths. */
+  /** The real paths of the input directories. */
   readonly directories: readonly string[];
   readonly output: string;
   /** The words of the command and the version of its script. */
@@ -37,18 +43,21 @@ export interface Request {
   readonly outcomeOf: (input: Input) => Omit<Row, 'current'>;
 }
 
-/** What `--dry-run --verbose` says. */
+/** What `--dry-run --verbose` reports. */
 export interface Forecast {
   /** Labels of the commands that would run. */
   readonly due: readonly string[];
-  /** How many inputs it names as done, and as failed. */
+  /** The numbers of inputs reported as done and as failed. */
   readonly done: number;
   readonly failed: number;
 }
 
 export interface Interruption {
   readonly kind: 'stop' | 'kill';
-  /** So many commands end before it. Those that start later wait for it. */
+  /**
+   * The number of commands that finish before the interruption. Later commands block until it
+   * happens.
+   */
   readonly after: number;
 }
 
@@ -66,11 +75,11 @@ export interface Invocation {
 export interface Observation {
   /** Labels of the commands that started, in order. */
   readonly started: readonly string[];
-  /** Null: it was killed. */
+  /** The exit status, or null if the run was killed. */
   readonly status: number | null;
-  /** False also where the run ended before the interruption was due. */
+  /** False if no interruption was planned, or if the run finished before it was due. */
   readonly wasInterrupted: boolean;
-  /** For the message of a failure. */
+  /** The run's messages, to be shown if the test fails. */
   readonly said: string;
 }
 

@@ -1,4 +1,7 @@
-/** A seeded user who works in rounds: changes something, then types the next command line. */
+/**
+ * A simulated user, driven by a seed, who repeatedly changes something and then enters the next
+ * command line.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SeededRandom } from '../../../src/testing/sim/index.ts';
@@ -19,7 +22,7 @@ const KINDS: readonly Kind[] = [
   'combinations',
 ];
 
-/** An item that is lost with its master more often is charged an attempt. */
+/** If an item's master died more often than this, the loss would count as a failed attempt. */
 const KILLS_MAX = 2;
 
 interface Source extends Pick<Request, 'inputs' | 'namesFiles' | 'directories'> {
@@ -28,7 +31,7 @@ interface Source extends Pick<Request, 'inputs' | 'namesFiles' | 'directories'> 
 }
 
 export class User {
-  /** Everything done so far, for the message of a failure. */
+  /** All actions so far, to be shown if the test fails. */
   readonly actions: string[] = [];
   readonly runs: number;
   private readonly random: SeededRandom;
@@ -118,7 +121,8 @@ export class User {
     if (!random.chance(0.4)) return null;
     const kind = this.kills < KILLS_MAX && random.chance(0.4) ? 'kill' : 'stop';
     if (kind === 'kill') this.kills += 1;
-    // A kill between a result and the adoption of its files leaves a state that only the next run completes.
+    // With `--feedback`, kill before any command finishes. A kill after a result is stored but
+    // before its files become items would leave work that only the next run completes.
     if (kind === 'kill' && this.feedback) return { kind, after: 0 };
     return { kind, after: random.pick([0, 0, 1, 1, 2]) };
   }

@@ -1,4 +1,7 @@
-/** The lines, table and `:::` values of a seeded user: edits them, and names them in a command line. */
+/**
+ * The lines, table and `:::` values of a simulated user, who randomly edits them and passes them on
+ * command lines.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { SeededRandom } from '../../../src/testing/sim/index.ts';
@@ -12,7 +15,7 @@ const SIZES = ['1', '2'];
 export interface ValuesNaming {
   readonly options: string[];
   readonly inputs: Input[];
-  /** What follows the command. */
+  /** The arguments that follow the command. */
   readonly operands: string[];
 }
 
@@ -38,7 +41,9 @@ export class Values {
     this.words = WORDS.filter(() => random.chance(0.65));
   }
 
-  /** Adds, removes, edits or reorders words or columns. With so few of them, older states come back. */
+  /**
+   * Adds, removes, edits or reorders words or columns. There are so few that earlier states recur.
+   */
   change(): void {
     const { random, words, columns } = this;
     const word = random.pick(WORDS);

@@ -19,7 +19,10 @@ const verdictRow = ({ rig, qualification, latency, bag }: RunRecord): string[] =
   rounded(bag && bag.items / (bag.workSeconds ?? bag.seconds)),
 ];
 
-/** The length of a long partition depends on the file system's leases. */
+/**
+ * Long network partitions are matched loosely, because their duration depends on the file system's
+ * lease time.
+ */
 const FAULT_ROWS: Readonly<Record<string, RegExp>> = {
   'server paused for 5 s': /^server paused for 5 s$/,
   'server paused for 45 s': /^server paused for 45 s$/,

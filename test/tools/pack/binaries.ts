@@ -1,4 +1,4 @@
-/** What compiled programs require of the host on which they run. */
+/** Determines which shared libraries and versions a compiled program needs on its host. */
 import { execFileSync } from 'node:child_process';
 
 export interface Requirements {

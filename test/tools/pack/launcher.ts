@@ -1,6 +1,7 @@
 /**
- * The shell code that starts Node. A shell comes first because only a shell can still see that
- * nohup has set HUP to be ignored; Node resets that when it starts. It also sizes the thread pool.
+ * Generates the shell code that starts Node. A shell must run first to detect that nohup has set
+ * SIGHUP to be ignored, because Node resets that at startup. The shell also sets the size of the
+ * thread pool.
  */
 import { SIZE_POOL_IN_SHELL } from '../../../src/host/process/thread-pool.ts';
 
@@ -9,17 +10,22 @@ const SIZE_POOL = `case \${1-} in run|explore|master|executor) ${SIZE_POOL_IN_SH
 /** HUP is bit 0 of SigIgn. */
 const DETECT_NOHUP = `grep -qs '^SigIgn:.*[13579bdf]$' /proc/$$/status 2>/dev/null && export FLOCKSTEP_NOHUP=$$`;
 
-/** dash drops variables whose names are not identifiers, such as functions exported by bash. */
+/**
+ * Recovers the environment variables that dash drops because their names are not identifiers, such
+ * as functions exported by bash.
+ */
 const DROPPED_VARIABLES =
   String.raw`$({ LC_ALL=C sed -zE "/^[A-Za-z_][A-Za-z0-9_]*=/d; /=/!d; s/'/'\\\\''/g; s/.*/'&' /" ` +
   String.raw`/proc/$$/environ | tr -d '\0'; } 2>/dev/null)`;
 
 /**
- * The first process of a container inherits every orphan, and Node reaps only its own children. So there
- * the shell stays: `wait` reaps them all. A terminal sends its INT to Node too, so that is not passed on.
+ * PID 1 of a container inherits every orphan, but Node reaps only its own children. As PID 1, the
+ * shell therefore keeps running, reaps the orphans with `wait`, and forwards signals. It does not
+ * forward a terminal's SIGINT, which Node receives directly.
  */
 const AS_FIRST_PROCESS = [
-  // Standard input takes a detour, because that of a background command would be /dev/null.
+  // Pass standard input through descriptor 9, because a background command would otherwise get
+  // /dev/null.
   '{ flockstep_start "$@" <&9 9<&- & } 9<&0',
   'for name in HUP INT QUIT TERM USR1 USR2 XCPU ALRM CONT; do ' +
     'trap "signalled=1; kill -s $name $! 2>/dev/null" $name; done',
@@ -28,7 +34,10 @@ const AS_FIRST_PROCESS = [
   'exit $status',
 ].join('; ');
 
-/** Runs `command` in the original environment, in place of the shell. It must hold no single quote. */
+/**
+ * Replaces the shell with `command`, in the original environment. `command` must not contain a
+ * single quote.
+ */
 const execute = (command: string): string =>
   `flockstep_start() { eval "exec /usr/bin/env -- ${DROPPED_VARIABLES}" '${command}'; }; ` +
   `[ $$ = 1 ] || flockstep_start "$@"; ${AS_FIRST_PROCESS}`;
@@ -37,10 +46,12 @@ const execute = (command: string): string =>
 export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE_POOL}; ${execute('node "$0" "$@"')}\n`;
 
 /**
- * `bin/flockstep` of the standalone archive; `node` and `main` are paths below the archive's folder,
- * unless `node` is absolute.
- * `env` would take a path with "=" for a variable, so it starts such a Node through `nice`. BusyBox may
- * lack that, but its shell drops no variables.
+ * Generates `bin/flockstep` for the standalone archive. `node` and `main` are relative to the
+ * archive's directory, unless `node` is absolute.
+ *
+ * `env` would mistake a path containing "=" for a variable assignment, so Node is then started
+ * through `nice`. BusyBox may lack `nice`, but its shell drops no variables and can be used
+ * instead.
  */
 export const standaloneLauncher = (node: string, main: string): string =>
   [

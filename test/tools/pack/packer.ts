@@ -1,4 +1,4 @@
-/** Runs a packing command: its file appears whole or not at all, in the directory that is named. */
+/** Runs a packaging command, which creates its output file atomically in the given directory. */
 import { mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

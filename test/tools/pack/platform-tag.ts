@@ -4,7 +4,10 @@ import type { Requirements } from './binaries.ts';
 /** The wheel assumes that a host has glibc and these libraries, and no others. */
 const ASSUMED_LIBRARY = /^lib(stdc\+\+\.so\.6|gcc_s\.so\.1)$/;
 
-/** The libstdc++ that distributions with this glibc have at least, by auditwheel's policy. */
+/**
+ * The minimum libstdc++ version on distributions with each glibc version, according to auditwheel's
+ * policy.
+ */
 const BASELINES = [
   { glibc: '2.17', glibcxx: '3.4.19' },
   { glibc: '2.24', glibcxx: '3.4.22' },
@@ -18,7 +21,10 @@ const BASELINES = [
 const isNewer = (version: string, other: string): boolean =>
   version.localeCompare(other, 'en', { numeric: true }) > 0;
 
-/** `machine` is that of uname. The plain tag `linux` promises nothing about other hosts. */
+/**
+ * `machine` is the output of `uname -m`. Falls back to the plain `linux` tag, which does not claim
+ * portability.
+ */
 export const platformTag = (
   { glibc, glibcxx, libraries }: Requirements,
   machine: string,

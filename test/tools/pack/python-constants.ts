@@ -21,7 +21,7 @@ import { BYTES_PER_MS_MIN } from '../../../src/host/fs/hangs/pool-watch.ts';
 import { REPLACED_VARIABLE } from '../../../src/host/process/rank-variables.ts';
 import { ARRAY_PREFIX } from '../../../src/jobs/store/input-pickles.ts';
 
-/** The values by their names in Python. */
+/** The constants, keyed by their Python names. */
 const CONSTANTS: Readonly<Record<string, number | string>> = {
   ARRAY_PREFIX,
   ENTRIES_MAX: DIRECTORY_NAMES_MAX,

@@ -22,7 +22,7 @@ const parse = (text: string): Module => ({
   code: text.replace(DOCSTRING, '').replaceAll(IMPORT, '').trim(),
 });
 
-/** For example `../a/b` for `..a.b`. */
+/** Converts a relative module name to a path, such as `..a.b` to `../a/b`. */
 const pathOf = (module: string): string => module.replaceAll(/\b\./g, '/').replace(/^\.+/, '$&/');
 
 /** Adds a module after those that it imports. */
@@ -49,7 +49,9 @@ const importLines = (imports: Module['imports']): string[] => {
 const section = ({ docstring, code }: Module): string =>
   `# --- ${docstring.split('\n')[0]}\n\n${code}\n`;
 
-/** `folder` is that of the package. Each import in its modules must have one line. */
+/**
+ * `folder` is the package's directory. Each import statement in its modules must fit on one line.
+ */
 export const singlePythonFile = (folder: string): string => {
   const modules = new Map([[join(folder, '_runtime_command'), parse(IN_PATH)]]);
   const { docstring } = collect(join(folder, '_member/master'), modules);

@@ -1,4 +1,7 @@
-/** The folder that runs without an installed Node: the package, its dependencies and this Node. */
+/**
+ * Assembles a directory that runs without an installed Node. It contains the package, its
+ * dependencies and the Node binary that runs this code.
+ */
 import { execFileSync } from 'node:child_process';
 import {
   chmodSync,
@@ -21,7 +24,7 @@ export const MANIFEST = JSON.parse(readFileSync(join(PROJECT, 'package.json'), '
 >;
 const ADDON = 'node_modules/fs-ext/build/Release/fs_ext.node';
 
-/** Places in the folder. Node is not in `bin`, where it would hide the user's own. */
+/** Paths within that directory. Node is not in `bin`, where it would shadow the user's own. */
 const NODE = 'libexec/node';
 const PACKAGE = 'lib/flockstep';
 
@@ -49,7 +52,10 @@ const nodeLicence = (): string | undefined =>
     .map((place) => resolve(process.execPath, '../..', place))
     .find((path) => existsSync(path));
 
-/** Null if this Node can be copied to other hosts, which that of a distribution or of conda cannot. */
+/**
+ * Returns why this Node binary cannot be copied to other hosts, or null if it can. Builds from a
+ * Linux distribution or conda cannot.
+ */
 export const whyNodeIsLocal = ({ libraries }: Requirements): string | null => {
   const foreign = libraries.filter((name) => !SYSTEM_LIBRARY.test(name));
   if (foreign.length > 0) return `${process.execPath} needs ${foreign.join(', ')}`;
@@ -77,7 +83,7 @@ const addDependencies = (folder: string): void => {
     if (licence === undefined) throw new Error(`${dependency} has no licence file`);
     copy(join(dependency, licence), join(folder, 'licenses', `${basename(dependency)}.txt`));
   }
-  // The other files of the addon's build hold paths of this machine.
+  // Keep only the addon itself, because its other build files contain paths from this machine.
   rmSync(join(folder, PACKAGE, 'node_modules/fs-ext/build'), { recursive: true });
   copy(join(PROJECT, ADDON), join(folder, PACKAGE, ADDON));
 };

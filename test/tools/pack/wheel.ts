@@ -1,6 +1,6 @@
 /**
- * Writes flockstep-VERSION-py3-none-PLATFORM.whl: the Python package, with the standalone runtime in
- * its folder `_runtime`. The same sources and Node give the same bytes.
+ * Writes flockstep-VERSION-py3-none-PLATFORM.whl: the Python package, with the standalone runtime
+ * in its `_runtime` directory. The output is reproducible for the same sources and Node binary.
  *
  *   npm run pack:wheel [-- DIRECTORY]
  */
@@ -17,7 +17,7 @@ import { zipOf, type Entry } from './zip.ts';
 const NAME = `flockstep-${MANIFEST.version}`;
 const INFO = `${NAME}.dist-info`;
 
-/** pip keeps the executable bit only of an entry whose mode says that it is a regular file. */
+/** pip preserves an entry's executable bit only if its mode marks it as a regular file. */
 const MODE = { plain: 0o100644, executable: 0o100755 } as const;
 
 /** A wheel has no symbolic links, so a link becomes a copy. */

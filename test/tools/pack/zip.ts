@@ -1,4 +1,7 @@
-/** Writes a zip file with Unix modes and fixed times. Node's zlib compresses, because it is faster. */
+/**
+ * Writes a zip file with Unix modes and fixed timestamps. Compression uses Node's zlib, which is
+ * faster than fflate's.
+ */
 import { crc32, deflateRawSync } from 'node:zlib';
 import { Zip, type ZipInputFile } from 'fflate';
 
@@ -10,7 +13,7 @@ export interface Entry {
 
 const UNIX = 3;
 const DEFLATED = 8;
-/** A zip file has local times, from 1980 on. */
+/** Zip timestamps are in local time, and cannot be earlier than 1980. */
 const MODIFIED = new Date(2000, 0, 1);
 
 export const zipOf = (entries: readonly Entry[]): Buffer => {

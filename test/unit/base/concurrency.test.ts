@@ -1,4 +1,7 @@
-/** Concurrent loops behave like plain ones, within a limit that nested loops share. */
+/**
+ * Tests that concurrent loops behave like sequential ones, and that nested loops share one
+ * concurrency limit.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';

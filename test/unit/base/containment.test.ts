@@ -1,4 +1,7 @@
-/** The deadline of a master's own operation, when the master itself is stopped meanwhile. */
+/**
+ * Tests the deadline of a master's operation when the master itself is suspended during that
+ * operation.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { boundedBy, describe } from '../../../src/base/async/containment.ts';
@@ -6,7 +9,10 @@ import { simulate } from '../../../src/testing/sim/index.ts';
 
 const BOUND_MS = 10_000;
 
-/** What becomes of an operation of three calls, whose master is stopped during the first, and when. */
+/**
+ * Runs an operation of three calls, and suspends the master during the first. Returns the outcome
+ * and the time at which it occurs.
+ */
 const endOf = (callMs: number, stoppedMs: number): Promise<[string, number]> =>
   simulate({ seed: 1, clients: 1 }, async (world) => {
     const master = world.createMaster({ client: 0 });

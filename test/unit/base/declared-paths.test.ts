@@ -1,4 +1,4 @@
-/** The expansion of `{rel}` and `--makes`, and which items may have a path. */
+/** Tests the expansion of `{rel}` and `--makes`, and which items may declare a given path. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { declaredPathsOf } from '../../../src/base/template/declared-paths.ts';

@@ -1,6 +1,6 @@
 /**
- * Sealed text (base/records/envelope.ts) from somebody who means harm: each is refused by a value, none by
- * an exception.
+ * Tests that malicious sealed records (JSON with a digest; see base/records/envelope.ts) are
+ * rejected with an error value, never an exception.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,4 @@
-/** By what masters know that they have the same inputs, without reading them. */
+/** Tests how masters determine that they have the same inputs without reading the files. */
 import assert from 'node:assert/strict';
 import { rmSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What mounts say about themselves, and which of it a refused lock names. */
+/**
+ * Tests the diagnoses derived from mount types and options, and which one is reported when a lock
+ * proof fails.
+ */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { moosefsOptions } from '../../../src/host/fs/mount/mount-options.ts';
@@ -30,7 +33,10 @@ const FUSE = 'user_id=0,group_id=0,default_permissions,allow_other';
 const SMB =
   'username=work,uid=0,noforceuid,gid=0,noforcegid,addr=10.0.0.1,file_mode=0755,dir_mode=0755';
 
-/** [what the kernel lists after " - ", codes in order]. */
+/**
+ * Each case has the text after " - " in a mountinfo line, and the expected diagnosis codes in
+ * order.
+ */
 const MOUNTS: readonly (readonly [string, readonly DiagnosisCode[]])[] = [
   [
     `nfs4 10.0.0.1:/export rw,vers=4.2,${NFS},hard,${NFS_TIMES},clientaddr=10.0.0.2,local_lock=none,addr=10.0.0.1`,
@@ -44,7 +50,7 @@ const MOUNTS: readonly (readonly [string, readonly DiagnosisCode[]])[] = [
     `nfs4 [fd00::1]:/ rw,vers=4.2,${NFS},softerr,nocto,noac,${NFS_TIMES},local_lock=none,addr=fd00::1`,
     ['nfs-soft', 'nfs-nocto', 'nfs-noac'],
   ],
-  // What actimeo=0 is listed as.
+  // This is how the kernel lists actimeo=0.
   [
     `nfs4 10.0.0.1:/ rw,vers=4.2,${NFS},hard,acregmin=0,acregmax=0,acdirmin=0,acdirmax=0,addr=10.0.0.1`,
     ['nfs-noac'],
@@ -61,7 +67,7 @@ const MOUNTS: readonly (readonly [string, readonly DiagnosisCode[]])[] = [
     `nfs 10.0.0.1:/run/exp rw,vers=3,${NFS},hard,${NFS_TIMES},${V3},lookupcache=none,local_lock=flock,addr=10.0.0.1`,
     ['nfs-local-lock', 'nfs-v3'],
   ],
-  // Byte ranges alone are local: flock is not.
+  // With local_lock=posix, only byte-range locks are local, not flock.
   [`nfs 10.0.0.1:/e rw,vers=3,lookupcache=none,local_lock=posix,addr=10.0.0.1`, ['nfs-v3']],
   [
     `cifs //10.0.0.1/share rw,vers=3.1.1,cache=strict,${SMB},soft,nounix,serverino,actimeo=1,closetimeo=1`,
@@ -216,7 +222,9 @@ describe('the likely cause of a failed lock proof', () => {
   const FINE = 'nfs4 10.0.0.1:/export rw,vers=4.2,local_lock=none,addr=10.0.0.1';
   const v3 = (options: string): string => `nfs 10.0.0.1:/e rw,vers=3,${options},addr=10.0.0.1`;
 
-  /** [mounts by rank, failure, a word of the cause that is chosen]. */
+  /**
+   * Each case has the mounts by rank, the failure message, and a fragment of the expected cause.
+   */
   const CASES: readonly (readonly [readonly string[], string, string])[] = [
     [[v3('local_lock=none'), v3('nolock,local_lock=all')], ACQUIRED, '(nolock; master 1'],
     [[v3('local_lock=flock'), FINE], ACQUIRED, '(local_lock=flock; master 0'],
@@ -225,7 +233,7 @@ describe('the likely cause of a failed lock proof', () => {
     [['fuse.mfs s rw,mfsnobsdlocks', 'fuse.mfs s rw'], ACQUIRED, '(mfsnobsdlocks; master 0'],
     [['fuse /back rw', 'fuse /back rw'], ACQUIRED, 'FUSE'],
     [['overlay overlay rw', 'overlay overlay rw'], ACQUIRED, 'overlay'],
-    // An option that somebody has set goes before the kind of another mount.
+    // An explicit mount option takes precedence over another mount's file system type.
     [['fuse /back rw', v3('nolock')], ACQUIRED, '(nolock; master 1'],
     [[v3('local_lock=none'), v3('local_lock=none')], 'flock failed with ENOLCK: …', '(ENOLCK)'],
     [[FINE, FINE], 'holder lock state was ENOSYS', 'EOPNOTSUPP'],

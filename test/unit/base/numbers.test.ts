@@ -1,4 +1,4 @@
-/** A number that is shortened keeps its magnitude. */
+/** Tests that shortening a number for display preserves its magnitude. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fit } from '../../../src/base/strings/columns.ts';

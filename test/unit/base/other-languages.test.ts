@@ -1,9 +1,9 @@
-/** Which braces get a notice if they name no column. */
+/** Tests which expressions in braces trigger a notice when they do not name a column. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { suspectPlaceholders } from '../../../src/base/template/expansion.ts';
 
-/** The command is tried as it is, and inside the script of a shell. */
+/** Checks the command both as given and inside a shell script. */
 const expectUnknown = (command: readonly string[], expected: readonly string[]): void => {
   const script = `${command.slice(0, -1).join(' ')} '${command.at(-1)}'`;
   for (const words of [command, ['sh', '-c', script]])

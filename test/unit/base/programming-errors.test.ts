@@ -1,4 +1,7 @@
-/** A programming error is never taken for a failure of the file system, or for damaged data, nor the reverse. */
+/**
+ * Tests that programming errors are never mistaken for file system failures or corrupt data, or
+ * vice versa.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';

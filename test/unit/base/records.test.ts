@@ -1,4 +1,7 @@
-/** Records that were listed: waited for, named as damaged, or seen to be removed. */
+/**
+ * Tests reading a record that appears in a directory listing: the reader waits for its content,
+ * reports it as damaged, or detects its removal.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../../src/base/ports/clock.ts';
@@ -9,7 +12,10 @@ import { ABORT } from '../../../src/base/records/record-kinds.ts';
 
 const PATH = 'aborts/1.json';
 
-/** A name with its content, from these times on. */
+/**
+ * A fake clock and directory in which the record is listed during `listedMs`, and readable from
+ * `readableMs` on.
+ */
 const portsOf = (about: { listedMs: [number, number]; readableMs: number; bytes: Uint8Array }) => {
   let nowMs = 0;
   const clock = {
@@ -38,7 +44,7 @@ const record = sealRecord({
   text: 'the lock failed',
 });
 
-/** Later than a client of CephFS hears of what others did. */
+/** Longer than a CephFS client takes to see changes made by other clients. */
 const LATE_MS = 8_000;
 
 test('readRecord waits for a file that is listed but not yet readable', async () => {

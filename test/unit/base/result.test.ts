@@ -1,4 +1,7 @@
-/** The sealed result record: text or base64, cut output, refusals. */
+/**
+ * Tests the stored result record: output as text or base64, truncated output, and rejection of
+ * invalid records.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { sealRecord } from '../../../src/base/records/envelope.ts';

@@ -1,4 +1,7 @@
-/** Generated scripts under real shells: a name is never run or changed, and seldom refused. */
+/**
+ * Runs generated scripts under real shells, to test that a substituted file name is never executed
+ * or altered, and is rarely rejected.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import test, { type TestContext } from 'node:test';
@@ -30,11 +33,14 @@ const hostile = fc.oneof(
 interface Trial {
   readonly script: Script;
   readonly name: string;
-  /** The script must take this name if its `takes` is at least this. */
+  /** The name must not be rejected if the script's `takes` level is at least this value. */
   readonly needs: number;
 }
 
-/** Runs each argument in a shell of its own. Prints its output, and whether it has made `ran`. */
+/**
+ * Runs each argument as a script in a separate shell. Prints its output, and whether it created the
+ * file `ran`.
+ */
 const DRIVER = `for script; do
   "$0" -c "$script" 2>/dev/null
   if [ -e ran ]; then rm ran; printf '\\0ran\\0'; else printf '\\0\\0'; fi
@@ -50,7 +56,7 @@ const check = (t: TestContext, shell: string, trials: readonly Trial[]): number 
     assert.ok(script.takes < needs, `refused: ${about}`);
     return [];
   });
-  // xargs starts the driver, because Node cannot pass every byte.
+  // Start the driver through xargs, because Node cannot pass arbitrary bytes as arguments.
   const { stdout } = spawnSync('xargs', ['-0', 'dash', '-c', DRIVER, shell], {
     input: bytesOfText(accepted.map(({ text }) => text).join('\0')),
     cwd: temporaryDirectory(t),

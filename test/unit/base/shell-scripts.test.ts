@@ -21,7 +21,7 @@ import { defaults } from '../../model/cluster.ts';
 const SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 const RUNS = amount('FLOCKSTEP_SEEDS', 25, 2000);
 
-/** The expanded arguments, or the refusal. */
+/** Returns the expanded arguments, or the reason why the path was rejected. */
 const expand = (command: string[], path: string, placeholder?: string): string[] | string => {
   const values = { path, id: 'f00d', out: path, scratch: path };
   const expansion = commandExpander({ command, placeholder })(values);
@@ -81,7 +81,10 @@ const anyName = fc.oneof(
   fc.uint8Array({ min: 1, minLength: 1 }).map((bytes) => textOfBytes(Buffer.from(bytes))),
 );
 
-/** The output of each script. xargs starts the shell, because Node cannot pass every byte. */
+/**
+ * Returns the output of each script. The shell is started through xargs, because Node cannot pass
+ * arbitrary bytes as arguments.
+ */
 const outputsOf = (shell: string, scripts: readonly string[], cwd: string): string[] => {
   const input = bytesOfText(scripts.join("\nprintf '\\0'\n"));
   const { stdout } = spawnSync('xargs', ['-0', shell, '-c'], { input, cwd });

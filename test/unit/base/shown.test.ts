@@ -1,4 +1,7 @@
-/** What people are shown of a master's work: short whatever items are called, and never in the way of a heartbeat. */
+/**
+ * Tests the activity summary that a master publishes for display. It must stay short regardless of
+ * item names, and never prevent a heartbeat.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

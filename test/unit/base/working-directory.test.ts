@@ -1,4 +1,4 @@
-/** What `--workdir` does to the words of a command. */
+/** Tests how `--workdir` affects a command's arguments. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { commandExpander, usesOut, usesScratch } from '../../../src/base/template/expansion.ts';

@@ -1,9 +1,11 @@
-/** Whether a program with an open receive counts as idle, by the processor time that it uses. */
+/** Tests how CPU usage determines whether a program with a pending receive counts as idle. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ProgramActivity, type GroupOperation } from '../../../src/coordinator/group/activity.ts';
 
-/** The idle time after each second, given the processor time that the program uses in it. */
+/**
+ * Returns the idle time after each second, given the CPU time that the program uses in each second.
+ */
 const idleTimes = (
   usedMsBySecond: readonly number[],
   operation: GroupOperation = { type: 'receive', id: 1 },

@@ -1,4 +1,7 @@
-/** Lines of an agent's client: what is a request, and why not. */
+/**
+ * Tests which lines from an agent's client are valid requests, and the reasons given for rejecting
+ * others.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

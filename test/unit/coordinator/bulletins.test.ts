@@ -1,4 +1,7 @@
-/** Which bulletins a member accepts, and which answer it takes from root's. */
+/**
+ * Tests bulletins, the values that members post in their state files for others to read: which ones
+ * a member accepts, and which answer it takes from root's bulletin.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { answersOf, replyIn } from '../../../src/coordinator/group/round-answers.ts';

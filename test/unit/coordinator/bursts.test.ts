@@ -1,4 +1,7 @@
-/** The reads that a burst of mail costs, and its return to reading by name [P-340]. The files are local. */
+/**
+ * Counts the reads during a burst of messages, when a peer's register (its state file) is kept
+ * open, and tests the return to reopening it for each read [P-340]. The files are local.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
@@ -64,7 +67,10 @@ const countingMount = (context: TestContext, readMs: number) => {
   return { state, directory };
 };
 
-/** Root, after each other member has sent it six frames with mail. */
+/**
+ * Sets up a root master to which every other member has sent six frames (register writes) with
+ * messages.
+ */
 const busyRoot = async (
   context: TestContext,
   { size = 2, readMs = 0, isNotified = false } = {},
@@ -98,7 +104,7 @@ const busyRoot = async (
       writer.flush();
     }
   };
-  /** Resolves to whether root has everyone's last frame. */
+  /** Polls once, and resolves to whether root has read every member's latest frame. */
   const poll = async (afterMs = 5): Promise<boolean> => {
     state.nowMs += afterMs;
     await partners.readDue(state.nowMs, (register) => register.poll());

@@ -1,4 +1,4 @@
-/** Masters that want to join, as root sees them while their files are not to be read for a while. */
+/** Tests how root tracks masters that want to join when their files are temporarily unreadable. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord } from '../../../src/base/records/envelope.ts';
@@ -55,7 +55,10 @@ const pastView = (view: number, incarnations: readonly string[]): Uint8Array =>
     cause: { kind: 'founded', joined: [...incarnations], left: [], evicted: [] },
   });
 
-/** Root's sight of a directory in which reading `path` fails until it is told otherwise. */
+/**
+ * A fake directory as root sees it. Reads of the paths in `failing` fail until the test removes
+ * them from that map.
+ */
 class Scene {
   now = 0;
   readonly files = new Map<string, Uint8Array>([[RECORD, roster]]);
@@ -87,7 +90,7 @@ class Scene {
     this.candidates = new Candidates(ports, own, viewOf(view), new PastMembers());
   }
 
-  /** The joiner writes that it has read root's newest frame. */
+  /** Writes a heartbeat in which the joiner acknowledges root's latest state. */
   private beat(): void {
     const sequence = ++this.sequence;
     const payload = { seen: [], heard: [{ incarnation: root, sequence: 9 }] };
@@ -99,7 +102,9 @@ class Scene {
     this.files.set(REGISTER, Buffer.concat([line, line]));
   }
 
-  /** Looks as a main loop does; whether the joiner counts as live in the end. */
+  /**
+   * Polls for `ms`, as the main loop would. Returns whether the joiner counts as live at the end.
+   */
   pass(ms: number): boolean {
     let isLive = false;
     for (const endMs = this.now + ms; this.now < endMs; this.now += 250) {

@@ -13,7 +13,7 @@ import {
   type SingleWriteMode,
 } from '../../../src/coordinator/members/rules/write-mode.ts';
 
-/** A look that took no time. */
+/** Records an instantaneous read of a peer's state in one write mode (`--carrier`). */
 const look = (
   sight: WriteModeMeasurement,
   way: SingleWriteMode,
@@ -22,7 +22,10 @@ const look = (
   uses: WriteMode = 'both',
 ): WriteModeMeasurement => recordRead(sight, { way, beganMs: atMs, endedMs: atMs, sequence, uses });
 
-/** Both ways show each frame at the same look, ten a second. */
+/**
+ * A measurement in which each frame (one write of a peer's state) appears in both write modes in
+ * the same poll, ten times a second.
+ */
 const seenBothWays = (frames: number, stepMs = 100): WriteModeMeasurement => {
   let sight = NO_MEASUREMENT;
   for (let frame = 1; frame <= frames; frame++)
@@ -71,7 +74,7 @@ describe('the write mode that a reader recommends (P-16)', () => {
 
   it('a reader suspended between two polls draws no conclusion about write modes', () => {
     let sight = look(look(NO_MEASUREMENT, 'in-place', 1, 0), 'fresh-name', 2, 0);
-    // Stopped for ten seconds; then the first look shows it.
+    // The reader is suspended for ten seconds, and then sees the frame on its first poll.
     sight = look(sight, 'in-place', 2, 10_000);
     sight = look(sight, 'fresh-name', 2, 10_000);
     assert.equal(writeModeReport([sight], 10_001), 'unknown');

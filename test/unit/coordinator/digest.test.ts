@@ -40,7 +40,8 @@ interface Vectors {
   }[];
 }
 
-// Tests run from the repository root, compiled below dist/; the vectors are data, not compiled.
+// The vectors are not copied to dist/, so read them relative to the repository root, where tests
+// run.
 const vectors = JSON.parse(readFileSync('test/unit/vectors/golden.json', 'utf8')) as Vectors;
 const timing = (from: Timing): digest.RenewalTiming => ({
   intervalSeconds: from.interval,
@@ -118,12 +119,15 @@ test('the renewal delay stays below its upper bound for extreme inputs', () => {
     assert.ok(delay >= interval, `${interval} ${jitter}`);
     assert.ok(delay < upper || upper === interval, `${interval} ${jitter}`);
   }
-  // One representable step between interval and bound: the bound itself is never reached.
+  // The interval and the upper bound are adjacent doubles here, and the delay must stay below the
+  // bound.
   assert.equal(digest.delayFromDigest(highest, 1, 2 ** -52), 1);
-  // The largest draw rounds up to the bound here, and is put one step below it.
+  // Here the largest random value rounds up to the bound, so the delay becomes the next lower
+  // double.
   const top = 60 * (1 + 0.1);
   assert.ok(60 * (1 + 0.1 * ((2 ** 53 - 1) / 2 ** 53)) <= top);
-  // A jitter below one unit in the last place, no jitter and no interval leave the interval.
+  // The delay equals the interval if the jitter is zero or too small to represent, or if the
+  // interval is zero.
   assert.equal(digest.delayFromDigest(highest, 60, 1e-20), 60);
   assert.equal(digest.delayFromDigest(highest, 60, 0), 60);
   assert.equal(digest.delayFromDigest(highest, 0, 0.5), 0);
@@ -142,7 +146,7 @@ test('a delay that would round up to its upper bound is clamped to the next smal
     if (plain < upper) assert.equal(delay, plain);
     else {
       corrected++;
-      // Nothing lies between the two.
+      // The delay and the bound must be adjacent doubles.
       const middle = (delay + upper) / 2;
       assert.ok(middle === delay || middle === upper);
     }

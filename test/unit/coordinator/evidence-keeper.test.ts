@@ -1,4 +1,4 @@
-/** The ring of evidence records, and its audit. */
+/** Tests the bounded history of lock proof records (evidence), and its audit. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { storeError } from '../../../src/base/errors/errors.ts';
@@ -42,7 +42,8 @@ test('only the first and the latest 64 proof evidence records are retained', asy
   assert.deepEqual(findings, []);
   assert.equal(records.length, 65);
   assert.deepEqual([records[0]?.generation, records.at(-1)?.generation], ['0', '149']);
-  // The next run of the epoch goes on with the same ring; its generations begin at 0 again.
+  // The job's next run continues the same history, but numbers its proofs (generations) from 0
+  // again.
   const next = keeperOf(directory, 2);
   for (let generation = 0n; generation < 10n; generation++)
     assert.equal(await next.store(await resultOf(generation)), 'created');

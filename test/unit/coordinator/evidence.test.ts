@@ -1,4 +1,6 @@
-/** Records of evidence: built from real proof results, and what their check sees. */
+/**
+ * Builds evidence records from real lock proof results, and tests what their verification detects.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
@@ -58,7 +60,7 @@ const proved = async (): Promise<Evidence> =>
     }),
   );
 
-/** Every way in which a qualification can end. */
+/** Every way in which a lock proof can end. */
 const SCENARIOS: Readonly<Record<string, Scenario>> = {
   'two clients': { masters: ['a', 'b'] },
   'three clients, one of them twice': { masters: ['a', 'b', 'a', 'c'], generation: 7n },
@@ -138,7 +140,7 @@ const member = (rank: number, change: Partial<Evidence['members'][number]>): Edi
   });
 };
 
-/** One thing changed in a verified record: what is found, and nothing else need be. */
+/** Edits that each falsify one aspect of a verified record. Verification must detect every one. */
 const FORGERIES: Readonly<Record<string, Edit>> = {
   'another epoch': () => ({ epoch: 'cd'.repeat(32) }),
   'another generation': () => ({ generation: '5' }),
@@ -183,7 +185,10 @@ const FORGERIES: Readonly<Record<string, Edit>> = {
   'called unverified': () => ({ verified: false, scope: 'same-client-v1', transcript: '' }),
 };
 
-/** The forgeries that more than one check finds. A missing check must not hide behind the others. */
+/**
+ * The number of findings for each forgery that several checks detect. Counting them ensures that a
+ * missing check is not masked by the others.
+ */
 const DIAGNOSES: Readonly<Record<string, number>> = {
   'one round less': 2,
   'one contention check less': 2,

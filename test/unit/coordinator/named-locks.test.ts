@@ -1,4 +1,7 @@
-/** The races of the lock protocol that a simulation rarely produces, with each call answered by hand. */
+/**
+ * Tests races in the named lock protocol that simulations rarely produce. Each test supplies the
+ * reply to every call itself.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as settle } from 'node:timers/promises';

@@ -1,4 +1,4 @@
-/** The packed form of values: what arrives, what is refused, and what damage gives. */
+/** Tests the packed encoding of values: round trips, rejected values and corrupt data. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

@@ -33,7 +33,7 @@ const frameOf = (sequence: number, incarnation = INCARNATION): FrameBody => ({
   },
 });
 
-/** The register as it stands after each write, from the first on. */
+/** The content of a register (a master's state file) after each of its first `writes` writes. */
 const history = (writes: number, incarnation = INCARNATION): Uint8Array[] => {
   const bytes = Buffer.alloc(2 * CAPACITY, ' ');
   return Array.from({ length: writes }, (_, index) => {
@@ -98,7 +98,10 @@ describe("another master's register", () => {
   });
 });
 
-/** A register whose frames have fresh names; what stands under them is given. */
+/**
+ * A register in the `fresh-name` write mode, in which each write creates a new file. The test
+ * supplies these files.
+ */
 const openTrail = () => {
   const names = new Map<string, Uint8Array>();
   const listed: string[] = [];

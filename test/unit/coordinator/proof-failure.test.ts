@@ -208,7 +208,8 @@ test('an exception in any proof operation is either tolerated or reported to all
       }
     }
   }
-  // Reading by one of two ways, taking in old state and cleaning up may fail; nothing else may.
+  // Only a few operations may fail without failing the proof: one of the two read methods, reading
+  // old state, and cleanup.
   assert.ok(tolerated > 0 && failed > 2 * tolerated, `${failed} failed, ${tolerated} tolerated`);
 });
 
@@ -374,7 +375,7 @@ test('observeHost queries each source once and returns failures as error text', 
     ),
   );
   assert.equal(disk.openDescriptors, 0);
-  // The failing master still joins, and the others hear its reasons.
+  // The master whose local probes failed still takes part, so the others receive its errors.
   const outcome = await runGeneration({
     masters: ['a', { client: 'b', overrides: withInputs(both) }],
   });

@@ -11,7 +11,7 @@ import { Disk, EPOCH, LOCK_PATH, runGeneration, VirtualClock } from '../support/
 test('in a successful proof, every client holds a lock and every master observes exclusion', async () => {
   const { results, bus, disk, clients } = await runGeneration({ masters: ['a', 'b', 'b'] });
   assert.equal(results.length, 3);
-  // Of each client one master writes one lock file.
+  // One master per client writes a lock file.
   assert.deepEqual(
     clients.map(({ preparations }) => preparations),
     [1, 1, 0],

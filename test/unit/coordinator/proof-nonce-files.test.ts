@@ -103,7 +103,7 @@ test('a nonce read accepts only complete, current content from the expected writ
   await writer.withdraw();
   const nonce = await writer.write();
   assert.deepEqual(reader.read(name, nonce), { reopen: null, 'fresh-name': null });
-  // The line before the current one still holds the old nonce: it must not count.
+  // The file's previous line still holds the old nonce, which must not be accepted.
   assert.deepEqual(reader.read(name, old), {
     reopen: 'content is stale',
     'fresh-name': 'name is not listed',

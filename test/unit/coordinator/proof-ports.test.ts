@@ -1,4 +1,7 @@
-/** The proof on the ports that others use: the simulated ones with their faults, and real files. */
+/**
+ * Tests the lock proof on the full I/O implementations: the simulator with its faults, and real
+ * files.
+ */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -93,7 +96,8 @@ test('the proof falls back to the other read method if rewrites or new files bec
       assert.equal(result.error, '');
       assert.deepEqual(result.ways, [left]);
       assert.equal(result.visibilityChecks, 2);
-      // The lock file itself came late too, and was waited for: lateness alone is no fault.
+      // The lock file also became visible late, and the proof waited for it. A delay alone is not a
+      // failure.
       const waited = result.phases.find(({ phase }) => phase === 'open');
       assert.ok((waited?.elapsedMs ?? 0) >= 4_900, JSON.stringify(waited));
     }

@@ -1,6 +1,7 @@
 /**
- * The proof over real registers ends as it does over a barrier in memory: same
- * verdict, same text, same counts, on every master, whatever is broken on whomever.
+ * Tests that a lock proof has the same result whether its messages go through real registers (the
+ * masters' state files) or an in-memory barrier. The decision, error text and counts must match on
+ * every master, for each fault on each master.
  */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
@@ -19,7 +20,10 @@ import {
 
 const RANKS = [0, 1, 2];
 const TIMEOUT_MS = 30_000;
-/** Each look reads real files, so waiting for the timeout must not take one per millisecond. */
+/**
+ * Each poll reads real files, so waiting for the timeout must not poll once per virtual
+ * millisecond.
+ */
 const NAP_MS_MAX = 25;
 
 const wakeupOf = (clock: VirtualClock): Wakeup => ({
@@ -29,7 +33,10 @@ const wakeupOf = (clock: VirtualClock): Wakeup => ({
   close: () => undefined,
 });
 
-/** Three masters, one of which is broken; over registers, or else over a barrier in memory. */
+/**
+ * Runs a proof among three masters, of which one may be faulty, over either registers or an
+ * in-memory barrier.
+ */
 const run = async (
   context: TestContext,
   broken: { readonly rank: number; readonly faults: Faults } | null,
@@ -67,7 +74,9 @@ const verdictOf = ({ verified, clean, error, members, ...counts }: ProofResult) 
   return { verified, clean, error, members, ...counted, transcript: counts.transcript };
 };
 
-/** Which of several contenders gets a lock first that excludes nobody is chance. */
+/**
+ * Masks the ranks in the error, because any contender may be the first to acquire a broken lock.
+ */
 const anyContender = (result: ProofResult): ReturnType<typeof verdictOf> => {
   const verdict = verdictOf(result);
   const error = verdict.error.replaceAll(/master \d/g, 'a master');
@@ -170,6 +179,6 @@ test('a register-based proof detects a lock file replaced since the previous pro
   const beganMs = clock.now();
   for (const { error } of await generation(3n))
     assert.match(error, /open failed: cluster lock file was missing or empty between/);
-  // Nobody waits for a file that was there before.
+  // If the file existed earlier, the masters fail promptly instead of waiting for it to appear.
   assert.ok(clock.now() - beganMs < 2_000, `${clock.now() - beganMs} ms`);
 });

@@ -59,7 +59,7 @@ const started = (clients: readonly string[]): ProofProgress => {
   return admitted.progress;
 };
 
-/** The words of a phase in which nothing is wrong. */
+/** The messages that the masters send in a successful phase. */
 const rightWords = (
   progress: ProofProgress,
   phase: ProofPhase,
@@ -133,7 +133,7 @@ test('P-41 each client holds a lock file created by another client, then hands t
         if (file === 0) holdersOfFirst.add(holder);
       }
     }
-    // All but whoever made it.
+    // Every client except the creator of the first lock file has held its lock.
     assert.equal(holdersOfFirst.size, clients - 1);
   }
 });

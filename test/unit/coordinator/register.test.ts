@@ -27,7 +27,10 @@ const line = (sequence: number): Uint8Array => {
   return bytes;
 };
 
-/** The file after writes 1..sequence, with its length tail. */
+/**
+ * A register (a master's state file) after writes 1 to `sequence`, including the padding that
+ * changes its length with each write.
+ */
 const file = (sequence: number): Buffer => {
   const bytes = Buffer.alloc(2 * CAPACITY + (sequence % 32));
   for (const each of [sequence - 1, sequence])

@@ -1,4 +1,4 @@
-/** What renews the proof, what does not, and what is counted. */
+/** Tests which results renew the lock proof, and the renewal counters. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -74,7 +74,7 @@ test('a renewal is due after its delay or on request', () => {
     [false, true],
   );
   assert.equal(isDue(state, 10, 1n), true);
-  // The generation that was asked for has been.
+  // The requested generation (round of the proof) has already completed.
   assert.equal(isDue(renewed(state, 20, 15), 15, 1n), false);
   assert.equal(isDue(begun(state), 1e6, 9n), false);
   assert.equal(isDue(failed(state, 20), 1e6, 9n), false);
@@ -107,7 +107,7 @@ test('P-92: a renewal request is accepted only for the next generation of the cu
       validateRenewalRequest(state, nextRequest(asking)),
       `the request is of another ${other}`,
     );
-  // A request of an earlier life under the name of this view.
+  // A request from an earlier view, relabelled with this view's ID.
   const earlier = { ...nextRequest({ ...state, view: OTHER }), view: VIEW };
   assert.equal(validateRenewalRequest(state, earlier), 'the request is of another token');
   const { token: _token, ...rest } = request;

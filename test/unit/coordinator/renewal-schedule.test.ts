@@ -18,7 +18,7 @@ test('the renewal delay is determined by the epoch and generation, and the due t
   for (let generation = 1n; generation <= 50n; generation++) {
     const delay = state.nextDelaySeconds;
     assert.equal(delay, scheduledDelaySeconds(EPOCH, generation, 60, 0.1));
-    // Only ever later than the interval.
+    // Jitter can only lengthen the interval.
     assert.ok(delay >= 60 && delay < 66);
     assert.equal(isDue(state, delay, 0n), true);
     assert.equal(isDue(state, delay - 1e-9, 0n), false);
@@ -30,9 +30,10 @@ test('the renewal delay is determined by the epoch and generation, and the due t
 });
 
 /**
- * 1 024 jobs that start at one moment, 60 s, jitter 0.1, counted in buckets of 100 ms. Without
- * jitter all renewals of a generation fall into one bucket. Published for another set of epochs:
- * peak 26, 2 232 buckets. For these epochs: peak 31, 2 237 buckets.
+ * Starts 1 024 jobs simultaneously, with an interval of 60 s and a jitter of 0.1, and counts their
+ * renewals in buckets of 100 ms. Without jitter, all renewals of one round (generation) would fall
+ * into one bucket. The figures published for a different set of epochs are a peak of 26 and 2 232
+ * buckets. These epochs give a peak of 31 and 2 237 buckets.
  */
 test('jitter spreads out the renewals of 1,024 jobs over 12 generations', () => {
   const jobs = Array.from({ length: 1024 }, (_, index) => ({

@@ -1,4 +1,7 @@
-/** The renewals of several masters over one disk, from root's request to everybody's count. */
+/**
+ * Tests renewals among several masters on one fake disk, from root's request to each master's
+ * counters. Each round of the proof is called a generation.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { exchangeToken, lockIdentity } from '../../../src/coordinator/proof/rules/digest.ts';
@@ -26,7 +29,7 @@ import {
 const VIEW = '01'.repeat(32);
 const OPTIONS = { renewJitter: 0, clusterTimeoutMs: 30_000, memberTtlMs: 6_000 };
 const INTERVAL_MS = 5_000;
-/** T: a third of the member TTL. */
+/** The renewal timeout (T), which is a third of the member TTL. */
 const TIMEOUT_MS = 2_000;
 
 interface Reported {
@@ -35,7 +38,10 @@ interface Reported {
   readonly unheard: string[];
 }
 
-/** Masters that have proved the lock once. What a test changes here is so from the next generation on. */
+/**
+ * A set of masters that have completed their first proof. A test's changes to this object take
+ * effect in the next generation.
+ */
 class World {
   readonly disk = new Disk();
   readonly clock = new VirtualClock();
@@ -43,7 +49,7 @@ class World {
   readonly faults: { lockAlwaysAcquired?: boolean }[];
   readonly masters: Renewal[] = [];
   readonly reported: Reported[] = [];
-  /** What stands in root's register. */
+  /** The renewal request that root has published. */
   request: object | null = null;
   heartbeat: RenewalContext['heartbeat'] = async () => {};
   private readonly buses = new Map<bigint, Bus>();
@@ -119,14 +125,20 @@ class World {
     return bus;
   }
 
-  /** Lets time pass, then all look once, root first, and end what they began. */
+  /**
+   * Advances the clock, lets each master poll once, starting with root, and waits for any renewal
+   * to finish.
+   */
   async turn(afterMs = INTERVAL_MS, masters: readonly Renewal[] = this.masters): Promise<void> {
     await this.clock.drive(this.clock.sleep(afterMs));
     for (const master of masters) master.poll(true);
     await this.clock.drive(Promise.all(masters.map((master) => master.settled())));
   }
 
-  /** Generation, successes, failures: the same on all masters. */
+  /**
+   * Returns the generation and the numbers of successes and failures, asserting that all masters
+   * agree.
+   */
   counts(masters: readonly Renewal[] = this.masters): (string | number)[] {
     const all = masters.map((master) => {
       const { generation, successes, failures } = master.metrics(null);
@@ -146,7 +158,7 @@ test('fifty renewals leak no files or file descriptors', async () => {
     assert.deepEqual(world.counts(), [String(generation), generation, 0]);
     assert.deepEqual([world.disk.files.size, world.disk.openDescriptors], [files, 0]);
   }
-  // Nothing is due yet, and a request that was obeyed is no news.
+  // No renewal is due yet, and the request that was already handled is ignored.
   await world.turn(INTERVAL_MS - 1);
   assert.deepEqual(world.counts(), ['50', 50, 0]);
   assert.deepEqual(
@@ -169,7 +181,7 @@ test('P-97: a lock that stops excluding fails the next renewal on every master',
     );
   }
   for (const master of world.masters) assert.equal(master.isProofValid(), false);
-  // After a failure no generation begins, whoever asks for it.
+  // After a failure, no new generation starts, even on request.
   world.masters[0]?.ask(9n);
   await world.turn();
   assert.deepEqual(world.counts(), ['2', 1, 1]);

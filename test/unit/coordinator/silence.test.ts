@@ -1,4 +1,7 @@
-/** When a master counts as lost: after its TTL, or sooner where its process is gone from the observer's host. */
+/**
+ * Tests when a master counts as lost: after its TTL, or sooner if it ran on the observer's host and
+ * its process is gone.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isLost } from '../../../src/coordinator/members/intervals.ts';
@@ -15,6 +18,6 @@ test('a master whose process cannot be found is presumed dead only after a misse
   // Heartbeats are 3.75 s apart with this TTL, and 5 s with the next one.
   assert.equal(isLost(5_000, 30_000, gone), false);
   assert.equal(isLost(8_000, 60_000, gone), false);
-  // With a short TTL its commands must have had the time to end.
+  // Even with a short TTL, the master's commands must be given time to exit.
   assert.equal(isLost(2_500, 4_000, gone), false);
 });

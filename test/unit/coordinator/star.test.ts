@@ -1,4 +1,7 @@
-/** Root reads all registers, the others root's: who is looked at when, and what root says for all. */
+/**
+ * Tests the star topology, in which root reads every master's register (state file) and the others
+ * read only root's. Covers which registers are polled when, and the summary that root publishes.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../../src/base/ports/clock.ts';
@@ -22,7 +25,7 @@ const TTL_MS = 4 * SILENT_MS;
 
 const incarnationOf = (rank: number): string => String(rank).padStart(32, '0');
 
-/** The sight that the master of `rank` has of three others; each look notes whose register it reads. */
+/** Sets up the master `rank` with three peers. Each poll records whose registers it reads. */
 const openPeers = (rank: number) => {
   const world = { now: 0, sequences: new Map([0, 1, 2, 3].map((each) => [each, 1])) };
   let read: number[] = [];
@@ -78,7 +81,7 @@ test('P-173: when the root master goes silent, a master polls all peers to find 
   look(0, []);
   assert.deepEqual(look(500, [1, 3]), [0]);
   assert.deepEqual(look(SILENT_MS, [1, 3]), [0, 1, 3]);
-  // What was written before that look may be the last word of a dead one.
+  // A write made before that poll does not show that its master is still alive.
   assert.equal(peers.hasAdvanced(incarnationOf(1)), false);
   for (let atMs = 1_500; atMs <= TTL_MS + 1; atMs += 500) look(atMs, [1]);
   look(TTL_MS + 1, [1]);

@@ -1,4 +1,7 @@
-/** Sweeping, pass by pass, over registers that are scripted: who still moves, budgets, failures. [P-147] */
+/**
+ * Tests the cleanup of departed masters' files, one pass at a time, using scripted registers (state
+ * files). Covers masters that are still writing, the limit per pass, and failures. [P-147]
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../../src/base/ports/clock.ts';
@@ -64,7 +67,7 @@ const scene = (expired: { item: string; token: number }[] = []) => {
     files,
     discarded,
     break: (is: boolean) => (broken = is),
-    /** One pass at that time. */
+    /** Runs one cleanup pass at the given time. */
     pass: async (atMs: number) => {
       now = atMs;
       sweep.poll();
@@ -94,7 +97,8 @@ test('P-147 cleanup restarts its observation period after its own master was sus
   const path = layout.register(incarnationOf(1));
   files.set(path, registerOf(1, 1));
   await pass(10_000);
-  // Stopped for a minute: the other one may have been, too.
+  // This master was suspended for a minute. The other one may have been too, so its silence proves
+  // nothing.
   await pass(70_000);
   assert.ok(files.has(path));
   await pass(80_000);

@@ -1,4 +1,6 @@
-/** Each transition of a view and each refusal of one. [P-170, P-171, P-172, P-173] */
+/**
+ * Tests each kind of view change, and each reason for rejecting one. [P-170, P-171, P-172, P-173]
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Roster } from '../../../src/base/records/generated/roster.ts';

@@ -1,4 +1,7 @@
-/** The visibility proof as values: who does what, and what the words come to. */
+/**
+ * Tests the pure logic of the visibility test, which measures how soon clients see each other's
+ * writes: the role of each master, and the result derived from their messages.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VISIBILITY_DEADLINE_MS } from '../../../src/base/records/limits.ts';
@@ -19,7 +22,7 @@ type Word = Parameters<typeof visibilityMessage>[1];
 
 const NONCE = 'a'.repeat(32);
 
-/** Runs all steps with what `say` lets each of `size` masters say. */
+/** Runs all steps with `size` masters, whose messages come from `say`. */
 const run = (
   representatives: readonly number[],
   size: number,
@@ -99,7 +102,7 @@ test('the visibility test distinguishes late writes from failed measurements', (
     ),
   );
   assert.equal(failed.verdict, 'failed');
-  // The failure lasts to the end of that writer's round, and not beyond.
+  // The failure affects the rest of that writer's round, but not the next writer's.
   assert.deepEqual(
     failed.measurements.map(({ error, delayMs }) => [error, delayMs]),
     [
@@ -145,7 +148,7 @@ test('verifyVisibility reports inconsistent stored measurements', (t) => {
     { ...whole, measurements: [{ ...first, delayMs: null }, ...others] },
   ];
   for (const visibility of cases) golden(t, verifyVisibility(visibility, [0, 1]).join('\n'));
-  // Cut short by the control plane: what is missing is explained by the error.
+  // If the message exchange fails midway, its error accounts for the missing measurements.
   assert.deepEqual(
     verifyVisibility({ ...whole, verdict: 'failed', measurements: [first], error: 'x' }, [0, 1]),
     [],

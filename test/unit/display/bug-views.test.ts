@@ -1,4 +1,4 @@
-/** How bugs appear in the lines of a campaign, in metrics, in notices and in the HTML report. */
+/** Tests how bugs appear in a campaign's summary lines, metrics, notices and HTML report. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Bug } from '../../../src/jobs/reader/exploration/bugs.ts';

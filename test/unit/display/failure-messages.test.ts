@@ -1,10 +1,16 @@
-/** Which line of a failed program is its message, and which failures have one cause. */
+/**
+ * Tests which output line is chosen as a failed program's message, and how failures are grouped by
+ * cause.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { messageBeforeBacktrace } from '../../../src/base/strings/failure-message.ts';
 import { FailureCauses, type GroupableFailure } from '../../../src/display/text/causes.ts';
 
-/** CI lacks these runtimes, so it has their output in the form of process/display/runtime-messages.test.ts. */
+/**
+ * Sample output of runtimes that CI lacks. process/display/runtime-messages.test.ts tests the real
+ * runtimes.
+ */
 const OUTPUTS: readonly (readonly [string, string])[] = [
   [
     'Error in fit(x) : \n  too few rows\nCalls: main -> fit\nExecution halted\n',

@@ -1,4 +1,7 @@
-/** The screen of `top` and the words of `status`, from what is known of a job: at every size, whatever it holds. */
+/**
+ * Tests the rendering of a job's state by `top` and `status`, with various terminal sizes and
+ * contents.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isStatus, whyStatus, type Status } from '../../../src/base/records/generated/status.ts';
@@ -45,7 +48,7 @@ const master = (rank: number, about: Partial<Master> = {}): Master => ({
   ...about,
 });
 
-/** Fifty hosts: ten at work, two of them silent, and forty that have nothing to do. */
+/** Fifty hosts: ten are busy, of which two are silent, and forty are idle. */
 const MASTERS = Array.from({ length: 50 }, (_, rank) => {
   if (rank >= 10) return master(rank, { busy: 0, slowest: undefined as never });
   return master(rank, rank < 2 ? { alive: false, silentSeconds: 20 } : { failed: 10 - rank });

@@ -1,4 +1,7 @@
-/** The text of `--metrics`, by a strict reader; figures of several masters together. */
+/**
+ * Tests the output of `--metrics` with a strict parser, and the aggregation of several masters'
+ * figures.
+ */
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** What `run` passes on of its commands: order, job log, and a terminal that is shared with progress. */
+/**
+ * Tests how `run` relays its commands' output: the ordering, the job log, and sharing the terminal
+ * with the progress line.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EndedItems, type EndedCommand } from '../../../src/display/monitoring/ended-items.ts';

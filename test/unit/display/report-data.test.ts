@@ -1,4 +1,7 @@
-/** What the page of `report` is told: pure, from results and records to columns, figures and words. */
+/**
+ * Tests the pure functions that turn results and records into the columns, figures and text of the
+ * `report` page.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReportFacts } from '../../../src/display/html/columns.ts';
@@ -181,7 +184,7 @@ test('the report attributes each retried attempt to the host and worker that ran
       ['b', 0, 1, 500],
     ],
   );
-  // Two masters of host a have a worker 1 each.
+  // Host a has two masters, each with a worker numbered 1.
   assert.deepEqual(
     assignLanes(data.hosts, spansOf(data)).map(({ host, lanes }) => [
       host,

@@ -1,4 +1,4 @@
-/** The final report, as an object and as text, and progress while it lasts. */
+/** Tests a run's progress output, and its final report as an object and as text. */
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

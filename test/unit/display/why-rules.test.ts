@@ -1,4 +1,7 @@
-/** Which cause comes first, by what was seen; and that each has its sentence. */
+/**
+ * Tests which cause `why` ranks first for each set of observations, and that every cause has a
+ * message.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { whyWithAllocations } from '../../../src/display/text/allocations.ts';

@@ -1,4 +1,6 @@
-/** The scripts of docs/examples: a shell can read them, they can be started, and shellcheck agrees. */
+/**
+ * Checks that the scripts in docs/examples have valid syntax, are executable, and pass shellcheck.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';

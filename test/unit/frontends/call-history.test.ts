@@ -1,4 +1,7 @@
-/** Whether a Python call gets its stored outcome or runs again, one ingredient at a time. */
+/**
+ * Tests whether a Python call reuses its stored outcome or runs again, varying one factor at a
+ * time.
+ */
 import assert from 'node:assert/strict';
 import { appendFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -44,12 +47,12 @@ interface Change {
   readonly isCancelled?: true;
   readonly isInputEdited?: true;
   readonly isUnseen?: true;
-  /** What the script is told about the stored outcome. */
+  /** The warning that the script receives about the stored outcome. */
   readonly doubt?: string;
   readonly unfinished?: string;
 }
 
-/** The choice for a call that names a file and has ended once. */
+/** Returns the decision for a call that refers to a file and has already finished once. */
 const chooseAfter = async (context: TestContext, status: EndedItem['status'], change: Change) => {
   const output = temporaryDirectory(context);
   const input = join(output, 'input');

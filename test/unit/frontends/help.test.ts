@@ -1,4 +1,4 @@
-/** What people read on a terminal of 80 columns and 24 lines: help, the end of a run, errors. */
+/** Tests that help, run summaries and errors fit a terminal of 80 columns and 24 lines. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EXIT_STATUSES } from '../../../src/frontends/terminal/exit-statuses.ts';

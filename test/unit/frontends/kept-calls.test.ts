@@ -1,4 +1,7 @@
-/** How an executor names the done calls of a script in one request, and when it stores that. */
+/**
+ * Tests how an executor selects all of a script's done calls with one request, and when it stores
+ * that request.
+ */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { test } from 'node:test';
@@ -16,7 +19,7 @@ const keyOf = (number: number): string => hash('sha256', String(number));
 const keysOf = (from: number, to: number): string[] =>
   Array.from({ length: to - from }, (_, index) => keyOf(from + index));
 
-/** Item n is done, and was last named by `selections[n]`. */
+/** A shard in which item n is done, and was last part of selection `selections[n]`. */
 const shardWith = (selections: readonly number[]): ShardState => {
   const state = emptyShard('0'.repeat(64), 0, 1);
   for (const [number, selection] of selections.entries())

@@ -1,4 +1,4 @@
-/** What `run` makes of the reports of its masters. */
+/** Tests how `run` combines the reports of its masters. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mostSevere } from '../../../src/frontends/terminal/exit-statuses.ts';

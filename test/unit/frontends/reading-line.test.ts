@@ -1,4 +1,4 @@
-/** The line that shows how far a command has read a large job. */
+/** Tests the progress line that a command shows while reading a large job. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ReadingLine } from '../../../src/frontends/terminal/reading-line.ts';

@@ -1,4 +1,4 @@
-/** What `why` keeps of its findings about the masters of an MPI run. */
+/** Tests which findings about the masters `why` still reports when the run is an MPI program. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MpiRanks } from '../../../src/base/records/generated/mpi-ranks.ts';

@@ -60,7 +60,7 @@ test('only inputs that afl-fuzz can use are exported, with consistent numbering 
     ],
     [['crash', { finding: { kind: 'crash' } }], ['c'], ['d']],
   ]);
-  // Each exporter loses its right one step later than the one before.
+  // Each successive exporter is allowed one more step before it must stop.
   for (let steps = 0; steps < 8; steps++) {
     let left = steps;
     await new Exporter(sync.root, context).run(() => left-- > 0);

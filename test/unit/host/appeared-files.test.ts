@@ -1,4 +1,7 @@
-/** The warning about files that appear among the inputs names a declaration that fits them. */
+/**
+ * Tests that the warning about new files among the inputs suggests a `--makes` pattern that matches
+ * them.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FirstListing } from '../../../src/host/inputs/files/appeared-files.ts';

@@ -1,4 +1,4 @@
-/** One pipe serves command after command. */
+/** Tests the reuse of one output pipe for successive commands. */
 import assert from 'node:assert/strict';
 import { writeSync } from 'node:fs';
 import { test, type TestContext } from 'node:test';
@@ -19,7 +19,8 @@ test('EOF from one command does not close the output pipe when the next command 
       return null;
     };
   });
-  // The next command begins in the turn that has the hang-up, before the hang-up is looked at.
+  // Start the next command in the event loop turn that delivers the hang-up, before the hang-up is
+  // handled.
   other.onData = () => {
     pipe.listen();
     writeSync(pipe.hold(), 'next');
@@ -32,7 +33,10 @@ test('EOF from one command does not close the output pipe when the next command 
   assert.equal(pipe.finish(), 'clean');
 });
 
-/** A pipe that has read enough single lines to be in the gap after a read. */
+/**
+ * A pipe that has received enough single lines to start pausing between reads, and is now in such a
+ * pause.
+ */
 const spacedPipe = async (context: TestContext) => {
   const [pipe] = createCapturePipes(1);
   assert.ok(pipe !== undefined);
@@ -43,7 +47,7 @@ const spacedPipe = async (context: TestContext) => {
     text += chunk.toString();
     return null;
   };
-  /** Resolves to what the pipe delivers without a timer. */
+  /** Writes to the pipe, and resolves to the text that it delivers before any timer fires. */
   const write = async (written: string): Promise<string> => {
     text = '';
     writeSync(pipe.hold(), written);

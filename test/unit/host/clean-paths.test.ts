@@ -1,4 +1,4 @@
-/** What `--clean` removes, and what it refuses to. */
+/** Tests what `--clean` removes, and what it refuses to remove. */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname } from 'node:path';

@@ -1,4 +1,7 @@
-/** Tables whose headings are repeated or empty, and what a repeated run says about a table. */
+/**
+ * Tests tables with duplicate or empty headings, and the notices that a repeated run prints about a
+ * table.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

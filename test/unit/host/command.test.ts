@@ -1,4 +1,4 @@
-/** Placeholders of a command, and whether its program is there. */
+/** Tests the expansion of a command's placeholders, and the check that its program exists. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
@@ -48,7 +48,7 @@ test('placeholders are expanded in every argument, including within longer strin
       ['p', '{out}'],
       ['p', '/out/x'],
     ],
-    // Whatever is no placeholder passes unchanged, and hinders no appending.
+    // Braces that are not placeholders stay unchanged, and the path is still appended.
     [
       ['awk', '{print $1}', '{ }', '{{', '}}', '{0}'],
       ['awk', '{print $1}', '{ }', '{{', '}}', '{0}', '/in/a b'],
@@ -125,7 +125,7 @@ test('values are inserted literally, each as its own argument', () => {
       ['p', '{id}-{x}', '{#}', '{y}', '{out}'],
       ['p', 'a b-$(c)', '7', '{y}', '/out/x'],
     ],
-    // What follows a dollar sign is a shell's.
+    // Braces after a dollar sign are left to the shell.
     [
       ['sh', '-c', 'echo ${x} ${id} ${#} ${/}', '{x}'],
       ['sh', '-c', 'echo ${x} ${id} ${#} ${/}', '$(c)'],

@@ -1,4 +1,7 @@
-/** Which paths a command names, and which changes of them make an item outdated or put it in doubt. */
+/**
+ * Tests which paths a command refers to, and which changes to them make an item outdated or
+ * possibly outdated ("doubted").
+ */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import fs from 'node:fs';
@@ -60,7 +63,7 @@ test('values, arguments and script words are tracked as possible input paths, bu
 });
 
 let version = 0;
-/** Gives the file another content and size. */
+/** Changes the content and size of each file. */
 const edit = (...names: string[]): void => {
   for (const name of names) {
     fs.mkdirSync(dirname(name), { recursive: true });
@@ -68,7 +71,10 @@ const edit = (...names: string[]): void => {
   }
 };
 
-/** A job in a new working directory. Its commands do what the test gives to `run`. */
+/**
+ * A job in a new working directory. The action that a test passes to `run` stands in for the
+ * command.
+ */
 const jobOf = (context: TestContext, ...command: string[]) => {
   const before = process.cwd();
   context.after(() => process.chdir(before));
@@ -86,7 +92,7 @@ const jobOf = (context: TestContext, ...command: string[]) => {
     replaced.push(last.get(value) ?? []);
     last.set(value, await watch.paths(hasFailed));
   };
-  /** For example "a edited ref, b doubted log". */
+  /** Summarizes the decision for each item, as in "a edited ref, b doubted log". */
   const verdicts = async (): Promise<string> => {
     const [rule, { differing }] = [new PathRule(), new PathComparison()];
     const all = [];
@@ -243,7 +249,7 @@ test('a directory named by all items is examined only once', async (t) => {
   assert.equal(mock.calls.filter((call) => call.arguments[0] === 'db').length, 1);
   const { differing } = new PathComparison();
   await differing(last.get('0.fq') ?? []);
-  // A second listing would show this.
+  // This edit would be detected if the directory were listed again.
   edit('db/x');
   for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
 });

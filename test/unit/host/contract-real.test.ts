@@ -1,4 +1,7 @@
-/** The real ports on a temporary directory obey the same contract as the simulated ones. */
+/**
+ * Runs the shared contract tests for the I/O interfaces (ports) against their real implementations,
+ * in a temporary directory.
+ */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -21,7 +24,7 @@ const onTemporaryDirectory =
     const wakeups: DirectoryWakeup[] = [];
     const lockPorts: LockPort[] = [];
     try {
-      // As a run finds them: opening the coordination directory makes both.
+      // In a real run, opening the coordination directory creates these two.
       for (const name of ['registers', 'tmp']) mkdirSync(join(root, name));
       const subject = () => {
         const clock = new RealClock();

@@ -1,4 +1,8 @@
-/** Stage, inventory, seal and publish: crash points, races, planted names, budgets. */
+/**
+ * Tests the steps that store a result: creating {out} (`stage`), hashing its files (`inventory`),
+ * making them durable (`seal`) and publishing the record. Covers crashes, races, maliciously placed
+ * files and size limits.
+ */
 import assert from 'node:assert/strict';
 import {
   existsSync,
@@ -72,7 +76,7 @@ const listed = async (corpus: RealCorpus, out: string, token: number, contents: 
   return inventory.files;
 };
 
-/** Runs an attempt up to its seal. */
+/** Runs an attempt up to and including `seal`. */
 const sealed = async (corpus: RealCorpus, token: number, contents: Contents, stdout?: string) => {
   const out = await corpus.stage(ITEM, token);
   const files = await listed(corpus, out, token, contents);
@@ -81,7 +85,10 @@ const sealed = async (corpus: RealCorpus, token: number, contents: Contents, std
   return { record, digest: sha256(record), files, out };
 };
 
-/** Like `sealed`, as earlier releases did it: the contents are only in the attempt's directory. */
+/**
+ * Like `sealed`, but leaves the files only in the attempt's staging directory, as earlier releases
+ * did.
+ */
 const onlyStaged = async (corpus: RealCorpus, token: number, contents: Contents) => {
   const out = await corpus.stage(ITEM, token);
   const files = await listed(corpus, out, token, contents);
@@ -249,7 +256,7 @@ test('a torn sealed record is not published', async (t) => {
   });
 });
 
-/** These are not what a crash leaves, so they are never replaced. */
+/** A crash cannot leave a record in these states, so such a record is never replaced. */
 const FOREIGN: Readonly<Record<string, (path: string) => void>> = {
   'another version': (path) => writeFileSync(path, ofAnotherVersion(readFileSync(path))),
   oversized: (path) => truncateSync(path, 320 * 1024 * 1024 + 1),
@@ -342,7 +349,7 @@ test('sealing a result fails if an output file changed after it was listed @muta
   const corpus = master();
   const out = await corpus.stage(ITEM, 1);
   writeFileSync(join(out, 'x'), 'before');
-  // Both writes could fall into one tick of the file system's clock.
+  // Backdate the file, because both writes could otherwise get the same timestamp.
   utimesSync(join(out, 'x'), 5, 5);
   const inventory = await corpus.inventory(ITEM, 1);
   assert.ok('files' in inventory);
@@ -418,7 +425,8 @@ test('publishing rejects a symlink at any internal path and leaves its target un
     assert.equal(readFileSync(victim, 'utf8'), 'victim', what);
     assert.deepEqual(readdirSync(join(state.root, 'elsewhere')), [], what);
   }
-  // Not even one that leads to the right content: its owner could change that later.
+  // Even a symbolic link to the correct content is rejected, because the target's owner could
+  // change it later.
   const same = setUp(t);
   writeFileSync(join(same.root, 'same'), 'one');
   const { digest } = await onlyStaged(same.master(), 1, { x: 'one' });
@@ -529,7 +537,8 @@ test('a partly deleted staging directory is detected even while its command keep
   const items = [ITEM, sha256('keeps writing'), sha256('replaces its {out}')];
   const outs = await Promise.all(items.map((item) => corpus.stage(item, 1)));
   const [purged = '', busy = '', replaced = ''] = outs;
-  // A removal cannot take the directory of a command that keeps writing, only the files around it.
+  // A recursive removal fails on a directory that a command keeps writing to, and deletes only the
+  // files next to it.
   const besideBusy = readdirSync(dirname(busy)).filter((name) => name !== 'out');
   for (const name of besideBusy) rmSync(join(dirname(busy), name));
   for (const path of [dirname(purged), replaced]) rmSync(path, { recursive: true });

@@ -1,4 +1,4 @@
-/** What becomes an item, under which id and name, and what is refused. */
+/** Tests which files become items, their IDs and names, and which files are rejected. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import {
@@ -24,7 +24,7 @@ import { temporaryDirectory, sha256 } from '../../support/fs.ts';
 
 const EPOCH = 'e'.repeat(64);
 
-/** Where each Linux has another file system than that of its temporary files. */
+/** On every Linux host, this is on a different file system from the temporary directory. */
 const otherFileSystem = '/dev/shm';
 
 const setUp = (t: TestContext, inputsBelow = tmpdir()) => {

@@ -1,7 +1,8 @@
 /**
- * The cause in a report. vectors/crash-reports.json was recorded from errors.c and errors.cc of
- * test/process/targets with clang 14, gcc 12, gdb 13 and glibc 2.36, and from Rust 1.95.
- * Directories were renamed, and shadow bytes and frames after the 24th were left out.
+ * Tests extracting the cause from a crash report. vectors/crash-reports.json was recorded from
+ * errors.c and errors.cc in test/process/targets with clang 14, gcc 12, gdb 13 and glibc 2.36, and
+ * from Rust 1.95. Directories were renamed, and shadow bytes and stack frames after the 24th were
+ * omitted.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -19,14 +20,14 @@ const RECORDED = JSON.parse(readFileSync(file, 'utf8')) as Record<string, CrashE
 const recorded = (name: string): CrashEvidence =>
   RECORDED[name] ?? assert.fail(`no report ${name}`);
 
-/** A failed check has a ! after its type. */
+/** Summarizes a cause in one line. A "!" after the type marks a failed check. */
 const brief = ({ type, frames, isCheck }: CrashCause): string =>
   [
     `${type}${isCheck ? '!' : ''}`,
     ...frames.map(({ function: name, line }, at) => (at === 0 && line ? `${name}:${line}` : name)),
   ].join(' ');
 
-/** By the input, and then by the builds that must agree. */
+/** The expected causes, keyed by input and then by the builds that must produce them. */
 const EXPECTED: Record<string, Record<string, string>> = {
   h8: { 'clang-asan gcc-asan': 'heap-buffer-overflow store:11 overflow parse' },
   u: { 'clang-asan gcc-asan clang-tsan': 'heap-use-after-free use_freed:14 parse main' },

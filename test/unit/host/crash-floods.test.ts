@@ -1,4 +1,4 @@
-/** Which crashes of a batch are examined, with an imitated examination and a simulated clock. */
+/** Tests which crashes in a batch are examined, using a fake examiner and a simulated clock. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MeasuredFile } from '../../../src/base/ports/children.ts';
@@ -7,7 +7,7 @@ import { examineBatch } from '../../../src/host/fuzzing/crashes/batch.ts';
 
 const ABORT = { kind: 'crash', signal: 'SIGABRT' } as const;
 
-/** The path is the type of the crash. */
+/** The fake examiner uses the file's path as the crash type. */
 const fileOf = (path: string, edges: number[], more: Partial<MeasuredFile>): MeasuredFile => {
   const features = edges.map((edge) => CLASSES * edge);
   return { name: path, path, content: '', bytes: 10, isInput: false, features, ...more };

@@ -1,4 +1,4 @@
-/** Which devices commands may use, as launchers, drivers and people name them. */
+/** Tests which GPUs commands may use, as specified by launchers, drivers and users. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { devicesIn } from '../../../src/host/workers/devices.ts';

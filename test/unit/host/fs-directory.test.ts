@@ -35,14 +35,14 @@ it('createOnce fails in a retired directory that is still reachable through a st
   assert.equal((await create('1')).outcome, 'created');
   await directory.retire('shard/segment', 'shard/retired');
   await directory.remove('shard/retired/1');
-  // Like a name in the cache of an NFS client, the link still leads to the directory.
+  // The symbolic link imitates a stale NFS cache entry, which still leads to the renamed directory.
   symlinkSync('retired', directory.hostPath('shard/segment'));
   await assert.rejects(create('1'), /ENOENT/);
 });
 
 describe('concurrent file operations', () => {
   it('concurrent file creation does not block the event loop on a remote file system', async (test) => {
-    // A directory that is not a job's counts as one on a server.
+    // A directory that does not belong to a job is assumed to be on a file server.
     const root = temporaryDirectory(test);
     const blocks = async (overlaps: boolean): Promise<boolean> => {
       const target = join(root, String(overlaps));
@@ -125,7 +125,10 @@ describe('readFresh', () => {
 });
 
 describe('register file', () => {
-  /** A write then sets the length before it returns. */
+  /**
+   * Opens the directory as if other clients were reading it. Each write to a register (a master's
+   * state file) then updates the file's length before returning.
+   */
   const openForOtherClients = async (test: TestContext): Promise<RealDirectory> =>
     new RealDirectory((await openFresh(test)).root, { syncRegisters: true });
 
@@ -263,7 +266,7 @@ describe('createOnce', () => {
     const directory = await openFresh(test);
     const path = directory.hostPath('views/1');
     writeFileSync(path, '');
-    // The reader's patience must not run out, however late the writes come.
+    // Freeze the clock so that the reader does not time out, however late the writes are.
     const nowMs = performance.now();
     test.mock.method(performance, 'now', () => nowMs);
     setTimeout(() => {

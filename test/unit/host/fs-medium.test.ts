@@ -1,4 +1,7 @@
-/** Registers are synced, and waiters nap, by what was measured. */
+/**
+ * Tests how the measured read latency determines when registers (the masters' state files) are
+ * synced, and how long pollers sleep.
+ */
 import assert from 'node:assert/strict';
 import fs, { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
@@ -24,7 +27,10 @@ const mediumOf = (rereadMs: number | null, reach: typeof HERE | null = null): Me
 };
 
 describe('storage speed classification', () => {
-  /** [re-read, members, mode]. */
+  /**
+   * Each case has the time to reread a file, the location of the members, and the expected sync
+   * mode.
+   */
   const MODES: readonly (readonly [number | null, typeof HERE | null, SyncMode])[] = [
     [null, null, 'before'],
     [QUICK_MS, null, 'behind'],
@@ -121,7 +127,7 @@ describe('an opened coordination directory', () => {
 describe('background register sync @mutants', () => {
   const CAPACITY = 64;
 
-  /** fsync under the test's hand: each call waits until it is let go. */
+  /** Mocks fsync so that each call stays pending until the test completes it. */
   const heldSyncs = (test: TestContext) => {
     const calls: ((error: Error | null) => void)[] = [];
     const numbers: number[] = [];

@@ -1,4 +1,4 @@
-/** Reading whole files by name: what polls rely on. */
+/** Tests reading whole files by path, which polling relies on. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

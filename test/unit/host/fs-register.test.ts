@@ -1,4 +1,7 @@
-/** The file of a register holds each line whole, although a short frame is written as one page. */
+/**
+ * Tests that each line of a register (a master's state file) stays intact, even though only one
+ * page is written for a short frame (state update).
+ */
 import assert from 'node:assert/strict';
 import fs, { readFileSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

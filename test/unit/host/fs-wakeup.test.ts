@@ -7,11 +7,11 @@ import { DirectoryWakeup, pollIntervalMs } from '../../../src/host/fs/registers/
 import { temporaryDirectory } from '../../support/fs.ts';
 
 const clock = new RealClock();
-/** Far beyond what any machine needs: waits of this length must end by a nudge. */
+/** A wait this long never expires during a test, so it can end only through a wakeup (`nudge`). */
 const FOREVER_MS = 3_600_000;
 const NAPPING = 1_000;
 
-/** Whether a wait ends within `ms`. The default only ends a test that hangs. */
+/** Whether a wait ends within `ms`. The default serves only to stop a hung test. */
 const ends = async (waiting: Promise<unknown>, ms = 60_000): Promise<boolean> => {
   const timer = new AbortController();
   const timeout = clock.sleep(ms, timer.signal).then(() => false);

@@ -1,4 +1,7 @@
-/** Code that goes on after a failed file call must stop at a programming error, and only there. */
+/**
+ * Tests that code that tolerates failed file system calls still propagates programming errors, and
+ * nothing else.
+ */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';

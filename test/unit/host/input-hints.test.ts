@@ -1,4 +1,7 @@
-/** Hints make a look earlier; without them, or when there are too many names, only the time decides. */
+/**
+ * Tests hints, the file system events that trigger an early scan of watched inputs. Without hints,
+ * or with too many files, only the polling interval applies.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -23,14 +26,17 @@ const open = async (context: TestContext, admit = (_path: string): boolean => tr
   return { root, hints };
 };
 
-/** Until the watcher listens: a change is made again and again, and only its hint ends the wait. */
+/**
+ * Returns whether `change` produces a hint. The change is repeated, because the watcher may not be
+ * listening yet.
+ */
 const hintOf = async (hints: InputHints, change: (round: number) => void): Promise<boolean> => {
   const hung = AbortSignal.timeout(HUNG_MS);
   let round = 0;
   const changing = setInterval(() => change(round++), 100);
   await hints.wait(HOUR_MS, hung);
   clearInterval(changing);
-  // Takes the hint of the last change, which would end the next wait.
+  // Consume the hint from the last change, which would otherwise end the next wait.
   await hints.wait(300);
   return !hung.aborted;
 };

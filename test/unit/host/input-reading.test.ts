@@ -1,4 +1,6 @@
-/** Which input files are read, and when their size and time stand for their content. */
+/**
+ * Tests which input files are read, and when their size and modification time are trusted instead.
+ */
 import assert from 'node:assert/strict';
 import { chmodSync, renameSync, statSync, truncateSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,7 +29,7 @@ const sparse = (path: string, bytes: number, start = path): void => {
 interface Run extends Partial<CorpusOptions> {
   /** The items stay pending. */
   readonly isStopped?: boolean;
-  /** Records what a release that knew no times did. */
+  /** Simulates a release that did not record file times. */
   readonly isOld?: boolean;
   readonly isRerun?: boolean;
 }
@@ -140,7 +142,7 @@ test('an input with the same size and mtime but a different inode is rehashed', 
   const master = corpus();
   const [found] = taken(await scan(master));
   assert.ok(found?.modifiedNs !== undefined);
-  // No call sets a status change time, so the item is given another content and inode instead.
+  // The ctime of a file cannot be set, so give the item a different digest and inode instead.
   const item = { ...found, id: '1'.repeat(64), adopted: false };
   assert.ok('path' in (await master.open(item)));
   assert.ok('changed' in (await master.open({ ...item, inode: '1' })));

@@ -1,4 +1,7 @@
-/** Which recorded root a directory is, and the origins of the files below it. */
+/**
+ * Tests how a directory is matched with the input directories (roots) that a job has recorded, and
+ * the origins (mount-independent identities) of its files.
+ */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
@@ -14,7 +17,7 @@ const jobIn = (context: TestContext, directories: readonly string[]) => {
   for (const name of directories) make(name);
   let roots: Root[] = [];
   let selection = 0;
-  /** A name that begins with @ is the base of a list. */
+  /** A name that starts with @ is the directory that the paths in a file list are relative to. */
   const run = (names: readonly string[], { output = 'out', joins = false } = {}): RootMatch => {
     if (!joins) selection += 1;
     const named = names.map((name) => ({

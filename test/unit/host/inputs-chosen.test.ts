@@ -1,4 +1,4 @@
-/** Which files of a directory `--include` and `--exclude` leave. */
+/** Tests which files in a directory `--include` and `--exclude` select. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** Which inputs are found, by whom, under which names, and what is refused; each test named by its fault. */
+/**
+ * Tests which inputs each master finds, how they are named, and which are rejected. Each test is
+ * named after the problem that it guards against.
+ */
 import assert from 'node:assert/strict';
 import {
   chmodSync,
@@ -173,7 +176,7 @@ test("the input scan skips other jobs' directories, whatever their names, with a
     [`deep/o3/results/ab/${item}.json`]: '{"schema":"flockstep-result-v1"}',
     'job/flockstep.json': '{"schema":"flockstep-directory-v1"}',
     'job/epochs/x': 'no input',
-    // Looks like it, and is somebody's.
+    // These resemble a job's files, but belong to the user.
     'mine/results/ab/x': 'input',
     [`mine/results/cd/${'cd'.repeat(32)}.json`]: '{}',
     'other/flockstep.json': '{}',
@@ -192,7 +195,7 @@ test("the input scan skips other jobs' directories, whatever their names, with a
   assert.equal(namesOf(await scan(corpus(join(inputs, 'o1')))).length, 1, 'named, it is an input');
 });
 
-/** As somebody who may not read everything. */
+/** Runs `work` as an unprivileged user, so that file permissions apply. */
 const asNobody = async <T>(owned: string, work: () => Promise<T>): Promise<T> => {
   if (process.getuid?.() !== 0) return work();
   chownSync(owned, NOBODY, NOBODY);
@@ -216,7 +219,7 @@ test('unreadable or overly deep directories are rejected, and the remaining inpu
   try {
     entries = await asNobody(root, () => scan(corpus()));
   } finally {
-    // What is too deep to open is too deep to be removed.
+    // Move the subtree back, because a path that is too long to open is also too long to remove.
     renameSync(join(inputs, 'deep', half, 'rest'), join(root, 'rest'));
     chmodSync(join(inputs, 'shut'), 0o700);
   }
@@ -300,7 +303,7 @@ test('a watched fuzzer queue file keeps its original content even if it is rewri
   assert.deepEqual(found.get('plain'), { name: 'plain', origin: 'in/plain', ...facts, watchedNs });
   rmSync(join(inputs, name));
   put(inputs, { [name]: 'trimmed' });
-  // An earlier release does not say that it is stored.
+  // Items recorded by earlier releases lack the `stored` flag.
   for (const more of [{ stored: true }, {}]) {
     const opened = await master.open({ id, name, adopted: false, ...more });
     assert.ok('path' in opened);

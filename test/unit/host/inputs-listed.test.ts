@@ -1,4 +1,7 @@
-/** Lists of inputs as people save them, and what their lines mean; each test named by its fault. */
+/**
+ * Tests input lists in the various formats that users save, and how their lines are interpreted.
+ * Each test is named after the problem that it guards against.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
@@ -10,7 +13,7 @@ import { ALL, fixture, namesOf, put, refusedIn, scan, taken } from '../support/i
 
 const NAMES = ['in/a', 'in/two words', 'in/é'];
 
-/** Three files, and a list of them that is saved as these bytes. */
+/** Creates three files, and a list file with the given content. */
 const withList = (t: TestContext, bytes: Uint8Array | string) => {
   const place = fixture(t);
   put(place.root, Object.fromEntries(NAMES.map((name) => [name, name])));

@@ -1,4 +1,7 @@
-/** The waits of a master end with it, also those of work that it has given up. */
+/**
+ * Tests that a master's pending waits are cancelled when it ends, including those of abandoned
+ * work.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';

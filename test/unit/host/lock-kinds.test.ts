@@ -1,4 +1,4 @@
-/** The real lock port keeps one contract for all kinds, also within one process. */
+/** Tests that all real lock types behave alike, even between descriptors in one process. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LockProcess } from '../../../src/host/fs/locks/lock-process.ts';

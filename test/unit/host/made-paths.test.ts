@@ -7,7 +7,10 @@ import { DeclaredOutputs } from '../../../src/host/inputs/paths/declared-outputs
 import { fixture, namesOf, put, scan } from '../support/inputs.ts';
 import { enterNewDirectory, itemOf, Line, recordsOf } from '../support/line.ts';
 
-/** Why the item `a` fails if only `action` happens during its attempt. */
+/**
+ * Runs `action` in place of the command for item `a`. Returns why the item fails, or '' if it
+ * succeeds.
+ */
 const failureOf = async (
   options: Omit<CommandSource, 'command'>,
   action?: () => unknown,

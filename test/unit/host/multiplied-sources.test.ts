@@ -10,7 +10,10 @@ import type { FoundInput, KnownVersion, ScanShare } from '../../../src/base/port
 import { parseValueSources } from '../../../src/base/records/items/combinations.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-/** One file that is large enough to be recognised by its time, with two values. */
+/**
+ * Combines two values with one file, which is large enough to be recognised by its modification
+ * time instead of being reread.
+ */
 const filesWithValues = (t: TestContext, versionsOf: (origin: string) => KnownVersion[]) => {
   const output = temporaryDirectory(t);
   const directory = temporaryDirectory(t);

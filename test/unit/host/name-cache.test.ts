@@ -1,4 +1,7 @@
-/** Which directories a run opens. test/rig/second-client.test.ts shows the effect on real NFS clients. */
+/**
+ * Tests which directories a run opens in order to refresh the NFS name cache.
+ * test/rig/second-client.test.ts shows the effect on real NFS clients.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,7 @@
-/** The cases of the rule for the user's files that the random histories of process/host/user-files lack. */
+/**
+ * Tests how the user's own files at `--makes` paths are protected, in cases that the random
+ * histories of process/host/user-files do not cover.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,4 +1,7 @@
-/** The rules for outages that need no cluster: their causes, limits, clocks and records. */
+/**
+ * Tests the outage handling that can be checked without a cluster: causes, limits, clocks and
+ * records.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
@@ -13,7 +16,7 @@ import type { RunTimer } from '../../../src/host/workers/command/run-clock.ts';
 import { TimeLimit } from '../../../src/host/workers/command/time-limit.ts';
 import { mergeOutages } from '../../../src/jobs/reader/rules/outages.ts';
 
-/** As release 0.4.0 writes them. */
+/** The messages of failed lock proofs, as release 0.4.0 writes them. */
 const FAILURES = {
   disconnected:
     'master 0 local probe failed: client identity probe raised: look at /job: ENOTCONN (socket is not connected)',

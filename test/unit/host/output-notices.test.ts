@@ -1,4 +1,4 @@
-/** What a run says about output that `--makes` does not declare. */
+/** Tests the notices that a run prints about output that `--makes` does not declare. */
 import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { test } from 'node:test';

@@ -1,6 +1,7 @@
 /**
- * Each planted bug is one group with its line, or gets a hint. support/planted-bugs-main.ts has recorded
- * the reports, with clang 14, gcc 12, gdb 13, glibc 2.36 and Rust 1.95.
+ * Tests that the crashes from each deliberately planted bug either form one group with the right
+ * source line, or get a hint. The reports were recorded by support/planted-bugs-main.ts, with clang
+ * 14, gcc 12, gdb 13, glibc 2.36 and Rust 1.95.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -25,7 +26,10 @@ const RECORDED = JSON.parse(gunzipSync(readFileSync(REPORTS)).toString()) as Rec
   Recording
 >;
 
-/** The inputs on which the program itself names the place. These need no hint in any build. */
+/**
+ * The inputs for which the program itself prints the source location. They need no hint in any
+ * build.
+ */
 const NAMED_BY_MESSAGE: Readonly<Record<string, string>> = {
   'checks.c': 'abcdef',
   'checks.cc': 'abcde',

@@ -1,4 +1,4 @@
-/** The store of results on real files whose fsync fails: no data is relied on after that. */
+/** Tests the result store on real files. It must never rely on data whose fsync has failed. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -41,7 +41,7 @@ const recordOf = (token: number, more: { isLong?: true; reason?: string } = {}):
   });
 };
 
-/** Logs each sync and link, and lets the next sync of a path fail. */
+/** Creates a store that logs each sync and link, and can make the next sync of a path fail. */
 const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
   const root = temporaryDirectory(context);
   const calls: string[] = [];
@@ -293,7 +293,7 @@ test('after a failed sync, the results table continues in a new, durably created
 
 test('results published concurrently are appended to the table in one write', async (t) => {
   const { appended, publish } = scene(t, 'table');
-  // A first attempt skips one lookup, and so would not arrive with the others.
+  // Avoid token 1: a first attempt skips one lookup, so it would not be batched with the others.
   const tokens = [2, 3, 4];
   await Promise.all(tokens.map((token) => publish(token)));
   assert.deepEqual(appended, [Buffer.concat(tokens.map((token) => recordOf(token)))]);
@@ -438,7 +438,7 @@ test('an {out} that exceeds --max-out-files is preserved as a directory, even if
   assert.deepEqual(fs.readdirSync(at(kept)), ['a', 'b']);
 });
 
-// The crash sweep has no job with so many files, and none that explores.
+// Covered here because none of the jobs in support/losses is an exploration or has this many files.
 test('an {out} with too many files is durably moved before a record refers to it', async (t) => {
   const { store, calls, at } = scene(t);
   const kept = outputLayout.unlisted(ITEM, { epoch: EPOCH, token: 1 });

@@ -1,4 +1,7 @@
-/** How a timeout, a stop and leftovers end a command, in whichever order they come. */
+/**
+ * Tests how a command is terminated, for every ordering of a timeout, a stop and leftover child
+ * processes.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

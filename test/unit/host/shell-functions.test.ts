@@ -8,7 +8,10 @@ const COMMAND = ['bash', '-c', 'outer "$1" | cat', 'bash', '{}'];
 
 type Functions = Readonly<Record<string, string>>;
 
-/** The changes of each earlier run. Null stands for a release that did not record functions. */
+/**
+ * For each run but the last, returns the functions edited since. A null argument stands for a run
+ * by a release that did not record functions.
+ */
 const editedAfter = (...runs: readonly (Functions | null)[]): (readonly string[])[] => {
   const revisions = runs.map((functions) => {
     const variables = Object.entries(functions ?? {}).map(

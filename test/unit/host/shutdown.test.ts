@@ -1,4 +1,7 @@
-/** The bounded end of workers: who gets a STOP, which ACK counts, what is clean. */
+/**
+ * Tests the time-limited shutdown of workers: which ones are sent STOP, which ACKs are accepted,
+ * and when the shutdown is clean.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';

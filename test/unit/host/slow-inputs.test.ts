@@ -1,4 +1,7 @@
-/** Files that hang leave threads to the master, and a large linked file is read once at most. */
+/**
+ * Tests that hung input files cannot exhaust the master's thread pool, and that a large hard-linked
+ * file is read at most once.
+ */
 import assert from 'node:assert/strict';
 import { createHook } from 'node:async_hooks';
 import { execFileSync } from 'node:child_process';
@@ -93,7 +96,7 @@ test('a file hard-linked by several attempts is read at most once, but modificat
   fs.writeFileSync(path, bytes);
   const attributes = { mode: 0o444, modifiedUs: modifiedUsOf(fs.statSync(path, { bigint: true })) };
   const histories = new FileHistories();
-  /** Exceeds a tick of the file system's clock. */
+  /** Sleeps for longer than one tick of the file system's clock. */
   const tick = (): Promise<void> => sleep(12);
   const begin = async (name: string): Promise<DamageCheck> => {
     const check = new DamageCheck(histories);

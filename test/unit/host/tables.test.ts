@@ -1,4 +1,7 @@
-/** Tables as people save them: each gives the rows of the clean file, or is refused in one line. */
+/**
+ * Tests tables in the various forms that users save. Each must give the same rows as the clean
+ * file, or be rejected with a one-line error.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
@@ -20,7 +23,7 @@ const GRID = [NAMES, ...ROWS];
 
 const idsOf = ({ items }: Seen): string[] => items.map(({ id }) => id);
 
-/** What people do to a sheet, each with the line of its header. */
+/** Common variations of a sheet's layout, each with the line number of its header. */
 const LAYOUTS: Readonly<Record<string, readonly [Grid, number]>> = {
   clean: [GRID, 1],
   'a title': [[['Runs of March', '', ''], ...GRID], 2],
@@ -223,7 +226,7 @@ test('a sheet must be selected by name or number unless only one sheet has data'
 test('unsupported, damaged and oversized workbooks are rejected with a one-line error', async (t) => {
   const { table } = fixture(t);
   const large = zipOf({ 'xl/workbook.xml': 'x' });
-  // The directory of the archive says that the entry is not compressed and has 1 GiB.
+  // Patch the zip directory to claim that the entry is uncompressed and 1 GiB in size.
   const entry = large.indexOf('PK\u0001\u0002');
   large.writeUInt16LE(0, entry + 10);
   large.writeUInt32LE(2 ** 30, entry + 24);

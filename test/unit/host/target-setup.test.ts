@@ -1,4 +1,4 @@
-/** The words, the variables and the working directory that a target gets. */
+/** Tests the arguments, environment variables and working directory that a target receives. */
 import assert from 'node:assert/strict';
 import * as fs from 'node:fs';
 import { test } from 'node:test';

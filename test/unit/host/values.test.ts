@@ -1,4 +1,7 @@
-/** Items of lines, tables and combinations: which there are, under which names, and what is refused. */
+/**
+ * Tests the items created from lines, tables and combinations: their names, and which input is
+ * rejected.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { createWriteStream, writeFileSync } from 'node:fs';
@@ -199,7 +202,7 @@ const combined = (words: string): string[] => {
   return Array.from({ length: combinations.size }, (_, at) => combinations.at(at).join(''));
 };
 
-// What GNU parallel 20221122 printed for the same words.
+// The expected values are the output of GNU parallel 20221122 for the same arguments.
 test("::: combinations follow GNU parallel's order, and :::+ pairs values", () => {
   assert.deepEqual(combined('::: a b ::: 1 2'), ['a1', 'a2', 'b1', 'b2']);
   assert.deepEqual(combined('::: a b c :::+ 1 2'), ['a1', 'b2']);

@@ -61,7 +61,7 @@ test("a workbook cell's number format determines whether it is a date, time or d
   const { table } = fixture(t);
   const systems = { false: DATES, 1: DATES_FROM_1904, true: DATES_FROM_1904 };
   for (const [date1904, dates] of Object.entries(systems)) {
-    // A file may define an id that is otherwise built in, and a conditional format may repeat an id.
+    // A workbook may redefine a built-in format ID, and a conditional format may reuse an ID.
     const ids = dates.map(([format], at) => (typeof format === 'number' ? format : 30 + 2 * at));
     const defined = dates.map(([format], at) =>
       typeof format === 'number' ? '' : `<numFmt numFmtId="${ids[at]}" formatCode="${format}"/>`,

@@ -1,4 +1,7 @@
-/** The pipe between master and worker host: framing and refusals. */
+/**
+ * Tests the framing and validation of messages between a master and its worker host, the child
+ * process that starts its commands.
+ */
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { parseFromHost, parseToHost } from '../../../src/host/workers/messages.ts';

@@ -1,4 +1,4 @@
-/** Tables as R, pandas and sequencers write them, and rows at the limits. */
+/** Tests tables written by R, pandas and DNA sequencers, and rows at the size limits. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';

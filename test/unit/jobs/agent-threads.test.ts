@@ -28,12 +28,13 @@ test("an agent gets a large thread pool only on a remote file system, divided am
 });
 
 test("a host's agents stay within a typical process limit, whether started together or one by one", () => {
-  /** With a TypeScript program. */
+  /** The number of threads that one member uses if its program is written in TypeScript. */
   const tasksOf = (place: AgentSite): number => 25 + Math.max(4, agentThreads(place));
   for (const [size, max] of [
     [16, 1024],
     [64, 4096],
-    // An agent without a size assumes fewer members, so the later ones must take smaller pools.
+    // Without a group size, agents assume fewer members than this, so the later agents must use
+    // smaller pools.
     [112, 4096],
   ] as const) {
     assert.ok(size * tasksOf({ ...ON_SERVER, size, limit: limitOf(max) }) <= max, 'together');

@@ -1,4 +1,4 @@
-/** The processors, memory and devices that batch systems and control groups give. */
+/** Tests the detection of the CPUs, memory and GPUs that batch systems and cgroups allocate. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { cgroupMemoryLimit, cgroupCpuQuota } from '../../../src/host/process/control-group.ts';
@@ -39,7 +39,7 @@ for (const [name, environment, expected] of GIVEN)
     assert.equal(allocatedCpus(environment, launched, 'beta', HOST_FILES), expected);
   });
 
-/** The number of masters that divide the processors which this task sees. */
+/** The number of masters that share the CPUs visible to this task. */
 const dividedAmong = (launched: Launched): number => {
   assert.equal(launched.kind, 'task');
   return launched.placement.localSize ?? 1;

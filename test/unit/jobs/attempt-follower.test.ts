@@ -1,4 +1,7 @@
-/** Following an item in real files, with a simulated ledger and clock: logs lag, tear and stop. */
+/**
+ * Tests following an item's output in real log files that lag, contain partial lines or stop. The
+ * ledger and clock are simulated.
+ */
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** The result for an earlier content of a file is listed until a command starts on a later one. */
+/**
+ * Tests that the result for a file's previous content stays listed until a command starts on newer
+ * content.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ListingBuilder } from '../../../src/jobs/reader/results/listing.ts';
@@ -6,7 +9,10 @@ import { buildResultRow } from '../../../src/jobs/reader/results/rows.ts';
 
 type Content = 'done' | 'failed' | 'waiting' | 'begun';
 
-/** Lists a file whose contents are given from the oldest, and numbered from 0. */
+/**
+ * Lists the results of one file. `contents` gives the state of each version, oldest first, and the
+ * versions are numbered from 0.
+ */
 const listed = (contents: readonly Content[]): string[] => {
   const builder = new ListingBuilder();
   for (const [at, content] of contents.entries()) {

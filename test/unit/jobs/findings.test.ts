@@ -1,4 +1,7 @@
-/** The parts of `findings` that need no process: its text, and the removal of blocks. */
+/**
+ * Tests the parts of `findings` that need no subprocess: its text output, and minimizing an input
+ * by removing blocks.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';

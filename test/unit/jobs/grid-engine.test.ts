@@ -63,7 +63,7 @@ const planOf = ({ least, ...asked }: Asked) =>
     least: { cpus: 0, memoryBytes: 0, gpus: 0, ...least },
   });
 
-/** The options that follow those of every batch job. */
+/** The planned options, excluding those that every batch job has. */
 const optionsFor = async (asked: Asked): Promise<string> => {
   const { options } = await planOf(asked);
   return options.slice(options.indexOf('-wd') + 2).join(' ');

@@ -1,4 +1,6 @@
-/** Who waits for whom in a group, and how `why` and `status` say it. */
+/**
+ * Tests the analysis of which group members wait for which, and how `why` and `status` report it.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberState } from '../../../src/base/records/generated/member-state.ts';

@@ -1,4 +1,7 @@
-/** The values of `--only`, and the options that a suggested `--touch` drops from a `submit` line. */
+/**
+ * Tests the patterns of `--only`, and which `submit` options are omitted from a suggested `--touch`
+ * command.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemsMatching } from '../../../src/jobs/reader/results/item-patterns.ts';

@@ -1,4 +1,4 @@
-/** Which item a user's word means. */
+/** Tests how a name typed by the user is resolved to an item. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findAmong, mentionOf } from '../../../src/jobs/reader/results/item-query.ts';

@@ -1,4 +1,4 @@
-/** Which job and which item a person means. */
+/** Tests how a user's arguments are resolved to a job and an item. */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -26,7 +26,7 @@ const folderFor = (context: TestContext): ((...names: string[]) => string) => {
   };
 };
 
-/** As the masters of a job leave them. */
+/** Marks and links a job's two directories, as its masters would. */
 const jobIn = (dir: string, output: string): void => {
   writeFileSync(join(dir, layout.marker), '');
   linkJobDirectories(dir, output);
@@ -48,7 +48,7 @@ test('a job can be located from its output or coordination directory, even if th
   for (const typed of [far, elsewhere]) assert.deepEqual(found(typed), [elsewhere, far]);
   assert.deepEqual(found(undefined, { dir: elsewhere }), [elsewhere, far]);
   assert.deepEqual(found(elsewhere, { output: out }), [elsewhere, out], 'what is named wins');
-  // The last job of an output directory counts.
+  // An output directory resolves to the job that used it last.
   jobIn(elsewhere, out);
   assert.deepEqual(found(out), [elsewhere, out]);
   linkJobDirectories(within, out);

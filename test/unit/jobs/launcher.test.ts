@@ -1,4 +1,7 @@
-/** Ranks from a launcher's environment, a row for each launcher and each way to be half set. */
+/**
+ * Tests the detection of ranks from a launcher's environment, with a case for each launcher and
+ * each kind of incomplete environment.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -162,7 +165,10 @@ for (const [name, environment, launcher, rank, size, run, localSize] of TASKS)
       assert.deepEqual(answer.placement, { launcher, rank, size, run, localSize });
   });
 
-/** Whole environments, as a launcher made them or, where none was to be had, as it documents them. */
+/**
+ * Complete environments, captured from real launchers or, where none was available, taken from
+ * their documentation.
+ */
 const WHOLE = JSON.parse(
   readFileSync(
     join(resolve(import.meta.dirname, '../../../..'), 'test/vectors/launcher-environments.json'),
@@ -286,7 +292,8 @@ for (const [name, environment, run] of NONE)
 
 test('only Slurm step IDs below 0xfffffff0 count as srun steps', () => {
   const shell = { ...SLURM, SLURM_PROCID: '0' };
-  // A shell of salloc, batch scripts of later Slurms (also as -5), and Slurm's other names.
+  // The special step IDs of an salloc shell, of batch scripts in newer Slurm versions (also written
+  // as -5), and others that Slurm reserves.
   for (const id of ['4294967290', '4294967291', '-5', '-6', '4294967280', '4294967295', 'batch'])
     assert.deepEqual(
       placementOf({ ...shell, SLURM_STEP_ID: id }),
@@ -485,7 +492,7 @@ test('--size overrides an incomplete or conflicting launcher environment', (t) =
   assert.deepEqual(placed(torque, '--size', '2'), [null, 2, '5.head']);
 });
 
-/** As torchrun 2.14 sets them for the second of two processes on one host. */
+/** The variables that torchrun 2.14 sets for the second of two processes on one host. */
 const TORCHRUN = {
   RANK: '1',
   WORLD_SIZE: '2',

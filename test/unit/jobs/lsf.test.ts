@@ -1,6 +1,7 @@
 /**
- * The LSF module against stand-ins for its commands. Their answers, messages and exit statuses are
- * shortened from those of volclava 2.2 on one host. Further hosts and limits imitate those answers.
+ * Tests the LSF module against fake commands. Their output and exit statuses are abridged from
+ * those of volclava 2.2 on one host. The entries for additional hosts and limits are modelled on
+ * that output.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -61,7 +62,7 @@ ${printing(
   'login              closed_Adm         -      2      0      0      0      0      0',
 )}`;
 
-/** Puts the commands in front of PATH. The result reads the calls that they have got. */
+/** Puts fake commands at the front of PATH. The returned `calls` lists their invocations. */
 const standIns = (t: TestContext, commands: Record<string, string>, variables = {}) => {
   const bin = temporaryDirectory(t, TEMPORARY);
   const bparams = printing('Default Queues:  normal', 'Job Dispatch Interval:  2 seconds');
@@ -226,7 +227,7 @@ test('an unreadable LSF queue is an error rather than an empty queue', async (t)
     standIns(t, { bjobs });
     await assert.rejects(lsf.queue(JOBS), { code: 'E_BATCH' }, bjobs);
   }
-  // Only IBM's LSF has this setting, so the answer follows its manual.
+  // Only IBM's LSF has this setting, so this output is based on its manual.
   standIns(t, { id: 'echo ann', bjobs: '', bparams: 'echo SECURE_JOB_INFO_LEVEL = 2' });
   await assert.rejects(lsf.queue({ ...JOBS, user: JOBS.user + 1 }), /only to their owner/);
 });

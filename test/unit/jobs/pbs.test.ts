@@ -38,7 +38,7 @@ const HOSTS = printing(
   host('n3', 32, '64gb', { 'resources_available.ngpus': 4 }),
 );
 
-/** Puts the commands in front of PATH. The result reads the calls that they have got. */
+/** Puts fake commands at the front of PATH. The returned `calls` lists their invocations. */
 const standIns = (t: TestContext, commands: Record<string, string>, variables = {}) => {
   const bin = temporaryDirectory(t, TEMPORARY);
   const all = { qsub: 'echo pbs_version = 23.06.06', pbsnodes: HOSTS, qstat: '', ...commands };

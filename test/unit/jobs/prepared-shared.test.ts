@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { PreparedShared } from '../../../src/jobs/pipelines/shared/prepared.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-// From Node 23 on, `rmSync` removes a tree in one call, which the guard would take for a hang.
+// Since Node 23, `rmSync` removes a whole tree in one call, which flockstep would mistake for a
+// hung file system call.
 test('the directory prepared for --with is removed asynchronously', async (t) => {
   const run = { output: temporaryDirectory(t), epoch: 'epoch' };
   const prepared = new PreparedShared([], run as ConstructorParameters<typeof PreparedShared>[1]);

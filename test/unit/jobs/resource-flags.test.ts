@@ -1,4 +1,4 @@
-/** How many commands run at once, by what each needs. */
+/** Tests how the resources that each command needs limit the number of concurrent commands. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { workersThatFit } from '../../../src/frontends/run/resource-flags.ts';

@@ -143,7 +143,10 @@ test('any JSON key becomes a column without colliding with built-in or parameter
   assert.throws(() => columns(results, 'toString'), { code: 'E_USAGE' });
 });
 
-/** Scripts written against the releases rely on these. No other column may take a user's name. */
+/**
+ * Built-in columns that take precedence over a user's column of the same name, because existing
+ * scripts rely on them. No other built-in column may do so.
+ */
 const KEPT_NAMES =
   'input # status exit signal duration attempts host worker start last reason out item path'.split(
     ' ',

@@ -1,4 +1,7 @@
-/** The record of an attempt is found wherever it is, and many rows come back in order. */
+/**
+ * Tests that an attempt's record is found in each possible location, and that large numbers of rows
+ * are returned in order.
+ */
 import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Results as people and programs read them, and the names under which they are exported. */
+/**
+ * Tests the human-readable and machine-readable formats of results, and the names under which
+ * results are exported.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

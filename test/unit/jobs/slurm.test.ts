@@ -1,6 +1,7 @@
 /**
- * The Slurm module against imitated commands, which print what Slurm's source does. The real Slurm is
- * in process/jobs/slurm-requests.test.ts. Several clusters need slurmdbd, and are only imitated.
+ * Tests the Slurm module against fake commands, whose output is based on Slurm's source.
+ * process/jobs/slurm-requests.test.ts uses a real Slurm. Multi-cluster setups need slurmdbd, so
+ * they are tested only with fakes.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -19,9 +20,12 @@ const JOBS: BatchJobs = { name: 'job', user: USER, options: [] };
 const TICKET = { ticket: '1' };
 
 interface Imitation {
-  /** Replaces the shell text of commands. Each prints nothing at first. */
+  /** Sets the shell scripts of the fake commands. By default, they print nothing. */
   readonly set: (programs: Record<string, string>) => void;
-  /** The commands since the last call, each after the variables that would choose its cluster. */
+  /**
+   * The commands run since the last call, each prefixed with the environment variables that select
+   * its cluster.
+   */
   readonly calls: () => string[];
 }
 

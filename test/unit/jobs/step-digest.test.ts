@@ -1,4 +1,6 @@
-/** Which changes of a result make a later step run again, one ingredient at a time. */
+/**
+ * Tests which changes to a result make a downstream step run again, varying one factor at a time.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

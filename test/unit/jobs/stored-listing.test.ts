@@ -1,4 +1,7 @@
-/** Readers of a job give the right rows although something has changed without a transaction. */
+/**
+ * Tests that a job's cached result listing stays correct after changes that involve no ledger
+ * transaction.
+ */
 import assert from 'node:assert/strict';
 import fs, { appendFileSync, mkdirSync } from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';
@@ -43,7 +46,10 @@ const scene = async (t: TestContext) => {
     const options = { output, dir: output, fields, storedRowsMin: 0 };
     return [...(await listingOfJob(await history.reader(output), options)).rows()];
   };
-  /** Whether the listing was a stored one, and which rows are current. */
+  /**
+   * Reports whether the listing was rebuilt (`made`) or cached (`stored`), and which rows are
+   * current.
+   */
   const read = async (): Promise<string> => {
     const options = { output, dir: output, storedRowsMin: 0 };
     const built = t.mock.method(ListingBuilder.prototype, 'finish').mock;
@@ -62,7 +68,9 @@ const leaseNew = async ({ ledger }: JobHistory, index: number) => {
   return lease;
 };
 
-/** Returns the record, which is not in the output directory yet. */
+/**
+ * Finishes one item in the ledger. Returns its record, which is not in the output directory yet.
+ */
 const finishOne = async (history: JobHistory, kept: Partial<Result['stdout']>): Promise<Buffer> => {
   const lease = await leaseNew(history, 0);
   const blank = buildResult({ epoch: EPOCH, lease, files: [], result: noResult(lease, 1) });

@@ -1,4 +1,7 @@
-/** The rules of replacement, the options for sbatch, and the quoting of the batch script. */
+/**
+ * Tests when a batch job is replaced, the options passed to sbatch, and the quoting of the batch
+ * script.
+ */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -17,7 +20,10 @@ import { ERRORS, type ErrorCode } from '../../../src/base/errors/errors.ts';
 import { golden, goldenError } from '../../support/golden.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
-/** One word for each start of slot 7: what it did besides beginning. */
+/**
+ * Returns why node slot 7 may not start again, or '' if it may. `starts` has one word for each
+ * previous start: the marker that it recorded in addition to `began`.
+ */
 const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string | null => {
   const marks = starts
     .split(' ')

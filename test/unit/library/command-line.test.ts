@@ -1,4 +1,7 @@
-/** Words and environment to settings: what is accepted, what is refused, and with which one line. */
+/**
+ * Tests how arguments and environment variables become settings: what is accepted, and the one-line
+ * error for what is rejected.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Environment } from '../../../src/base/records/environment.ts';
@@ -297,7 +300,8 @@ test("separately launched tasks use their batch job's ID as the run ID", () => {
 
 test("--size, --rank and --run-id override the launcher's environment", () => {
   const words = ['master', '--input', 'i', '--size', '5', '--'];
-  // Another size: the launcher describes something else, so the race decides the rank.
+  // If `--size` differs from the launcher's size, the launcher's rank does not apply, and the
+  // masters race for ranks.
   assert.deepEqual(
     (({ rank, size, run }) => [rank, size, run])(settings([...words, 'c'], TASK).master),
     [null, 5, 'default'],

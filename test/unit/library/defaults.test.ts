@@ -1,4 +1,6 @@
-/** Programs and the command line begin with the same options: their masters meet in one job. */
+/**
+ * Tests that the library and the CLI have the same defaults, so that their masters can share a job.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parse } from '../../../src/library/options/parse.ts';

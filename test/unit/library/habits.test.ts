@@ -1,4 +1,7 @@
-/** A line from another tool works, causes a warning or is refused. It never goes wrong silently. */
+/**
+ * Tests that a command line written for another tool works, warns or is rejected, but never
+ * misbehaves silently.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PARALLEL_OPTIONS } from '../../../src/library/options/parallel-options.ts';

@@ -1,4 +1,4 @@
-/** A `~` that the shell has left in the value of a path option. */
+/** Tests path options that contain a `~` that the shell has not expanded. */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { test } from 'node:test';

@@ -10,7 +10,7 @@ import { readSpec } from '../../../src/library/options/parse.ts';
 import { digestOfWork, masterSpecOf } from '../../../src/frontends/submit/order.ts';
 import { projectRoot } from '../../tidy/files.ts';
 
-/** The release f8b0a56 has submitted these lines in this directory. */
+/** The directory in which release f8b0a56 submitted the recorded command lines below. */
 const directory = '/var/opt/project';
 const RELEASED = JSON.parse(
   readFileSync(join(projectRoot, 'test/unit/submissions-f8b0a56.json'), 'utf8'),

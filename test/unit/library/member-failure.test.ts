@@ -1,11 +1,11 @@
-/** A member warns of its failure exactly if no operation has reported it. */
+/** Tests that a member warns about its failure if and only if no operation has reported it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Cluster } from '../../../src/library/client/cluster.ts';
 import { memberFiles } from '../../../src/host/fs/member-files.ts';
 
-/** A member whose agent is played by the test. */
+/** A member with a fake agent that the test controls. */
 const enter = async () => {
   const warnings: string[] = [];
   const agent = { say: (_message: object): void => {}, exit: (_why: string): void => {} };

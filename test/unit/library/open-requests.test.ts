@@ -1,4 +1,4 @@
-/** The limits on the requests that a client has open. */
+/** Tests the limits on a program's outstanding requests to its agent. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RealClock } from '../../../src/host/process/clock.ts';

@@ -1,4 +1,7 @@
-/** Under Jest, the values that Node creates belong to another realm than the library. */
+/**
+ * Tests values from another JavaScript realm. Under Jest, the values that Node creates are in a
+ * different realm from the library.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runInNewContext } from 'node:vm';

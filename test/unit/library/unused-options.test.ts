@@ -1,4 +1,6 @@
-/** A typed option that cannot act gets a warning, and one that can gets none. */
+/**
+ * Tests that an option on the command line causes a warning if and only if it can have no effect.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Environment } from '../../../src/base/records/environment.ts';
@@ -11,7 +13,10 @@ const warningsOf = (line: string, environment: Environment = {}): string[] => {
   return findUnusedOptions(result.parsed, (path) => path === 'folder');
 };
 
-/** The option, a line on which it cannot act, and the nearest line on which it can. */
+/**
+ * Each case has an option, a command line on which it has no effect, and a similar one on which it
+ * does. `%` marks the option's position.
+ */
 const CASES = [
   ['--include a', 'run % -- c ::: a', 'run % --input folder -- c'],
   ['--exclude a', 'add % --input list', 'add % --input list --input folder'],

@@ -1,4 +1,7 @@
-/** The lists that the options of retries take, and what masters must agree on. */
+/**
+ * Tests the lists of values that the retry options accept, and the settings that masters must agree
+ * on.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { masterOptionsOf, type GivenMasterOptions } from '../../../src/library/api/defaults.ts';

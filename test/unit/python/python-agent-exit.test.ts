@@ -1,4 +1,7 @@
-/** A process with a hung file call cannot be reaped. A shell that closes its output stands in for it. */
+/**
+ * Tests an agent that cannot be reaped because it hangs in a file system call. A shell that closes
+ * its output and then sleeps simulates this.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';

@@ -1,4 +1,6 @@
-/** What enters the identity and the version of a Python value, one ingredient at a time. */
+/**
+ * Tests what affects the identity and the version of a Python value, varying one factor at a time.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { before, describe, it } from 'node:test';

@@ -1,4 +1,7 @@
-/** Python's packed form of values: by itself (test/process/python/packing.py), and against TypeScript's. */
+/**
+ * Tests Python's packed encoding of values, both alone (test/process/python/packing.py) and against
+ * the TypeScript implementation.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -21,7 +24,10 @@ const python = (words: readonly string[], input?: Buffer): Buffer =>
     },
   });
 
-/** Python must read `sent` as the expression. Returns what arrives when Python sends `answer`. */
+/**
+ * Asserts that Python decodes `sent` to the value of `expression`. Returns what TypeScript decodes
+ * when Python sends `answer`.
+ */
 const throughPython = (
   { prelude }: { readonly prelude: string },
   sent: unknown,
@@ -72,7 +78,8 @@ test(
   'infinities, NaN and arbitrarily large integers round-trip through Python',
   { skip: PLAIN.skip },
   () => {
-    // A double prints the digits of the last, and is another number.
+    // The double nearest to the last integer prints with the same digits, but has a different
+    // value.
     const same = [NaN, Infinity, -Infinity, 2n ** 53n + 1n, -(2n ** 64n), 1700000000123456800n];
     const expression = `[float("nan"), float("inf"), float("-inf"), 2**53 + 1, -2**64,
     1700000000123456800, 7, 2**53, -10**20]`;

@@ -1,4 +1,4 @@
-/** Whether an execution was a success, and why not. */
+/** Tests whether an attempt counts as successful, and the reason given if it does not. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { failureOf, noResult } from '../../../src/runner/scheduler/attempt.ts';

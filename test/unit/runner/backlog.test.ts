@@ -1,4 +1,4 @@
-/** The bounds on attempts that wait to be stored. */
+/** Tests the limits on finished attempts that are waiting to be stored. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';

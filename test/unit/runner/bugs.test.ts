@@ -1,4 +1,7 @@
-/** How findings become bugs in the coverage log, and what a reader makes of that log. */
+/**
+ * Tests how findings are grouped into bugs in an exploration's coverage log, and how readers
+ * interpret that log.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { itemsOf } from '../../../src/runner/explore/adoption.ts';
@@ -70,7 +73,7 @@ class Campaign {
     return this.commit(former.map((each) => ({ ...each, source: 'former-finding' })));
   }
 
-  /** What a run with the same build tries again. */
+  /** The earlier findings that a run with the same build would test again. */
   due() {
     const { program: digest, bugs } = this.log.map;
     const build = digest === '' ? null : { argv: ['app'], digest, hangMs: 1 };

@@ -1,4 +1,4 @@
-/** The order of the commit path's steps, and what it does when one of them fails. */
+/** Tests the order of the steps that commit a result, and what happens when each one fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

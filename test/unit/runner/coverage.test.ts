@@ -1,4 +1,7 @@
-/** Lists of features, the verdict on children, and the map that entries add up to. */
+/**
+ * Tests the parsing of coverage features (edges with their hit counts), the decision to keep a
+ * child, and the coverage map built from the log entries.
+ */
 import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';

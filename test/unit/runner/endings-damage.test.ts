@@ -1,4 +1,7 @@
-/** Damage in the part of the ledger that snapshots cover is reported, and its segment is kept. */
+/**
+ * Tests that corruption in ledger transactions that a snapshot already covers is reported, and that
+ * their segment (a directory of transactions) is not removed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { layout } from '../../../src/base/records/layout.ts';
@@ -92,7 +95,7 @@ test('visitCompletions parses only transactions with completion records but dete
   for (let number = 1; number <= last; number++) {
     const path = `${FOLDER}/${first}/${number}.json`;
     const text = Buffer.from(world.files.get(path)?.bytes ?? []).toString();
-    // This also hides an ending from the search of the bytes.
+    // This corruption also hides a completion record from the raw byte search.
     write(path, text.replaceAll(/Status|kind/g, 'x'));
     await compare();
     assert.ok(warnings.pop()?.startsWith(path), path);

@@ -1,4 +1,7 @@
-/** How items have ended, read while parts of the log are being retired. */
+/**
+ * Tests reading items' completion records (stored as `endings`) while old segments of the ledger
+ * are being removed.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord } from '../../../src/base/records/envelope.ts';

@@ -1,4 +1,7 @@
-/** When a master may claim, start and write, in every state that events can reach. */
+/**
+ * Tests when a master may claim items, start commands and write to the ledger, in every reachable
+ * state.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

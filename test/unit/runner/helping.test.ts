@@ -1,4 +1,4 @@
-/** Where the masters of a large view claim, and how many leases they take ahead. */
+/** Tests which shards the masters of a large view claim from, and how many leases they prefetch. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -49,7 +49,9 @@ const reportOf = (shard: number, pending = 0, leased = 0): WorkReport => ({
   },
 });
 
-/** A member that has read root's report on these owners. The other shards are empty. */
+/**
+ * A member that has read root's summary of these shard owners' reports. All other shards are empty.
+ */
 const memberAfter = (reports: Record<number, WorkReport | null>): ShardOwners => {
   const [root, member] = [ownersAt({}), ownersAt({ rank: 70 })];
   root.updateReports(

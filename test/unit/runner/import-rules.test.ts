@@ -1,4 +1,7 @@
-/** When a master's import of inputs is open, and when the master counts as having imported. */
+/**
+ * Tests the state machine for adding a master's inputs to the job: when this import is in progress,
+ * and when it counts as complete.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { NO_SCANS, stepScans, type ScanEvent } from '../../../src/runner/master/rules/scans.ts';

@@ -1,4 +1,4 @@
-/** Which interruptions show that an item is longer than an allocation. */
+/** Tests which interruptions show that an item needs more time than an allocation provides. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { masterOptionsOf } from '../../../src/library/api/defaults.ts';
@@ -10,7 +10,10 @@ import { World, incarnationOf, newItem } from '../../support/ledger-world.ts';
 
 const leaseOf = (index: number) => ({ ...newItem(index), token: 1, attempts: 1 });
 
-/** The master is ready at 0, starts an item at each time, and kills them at 100 s. */
+/**
+ * The master is ready at time 0, starts an item at each time in `startsS`, and kills them all at
+ * 100 s.
+ */
 const causesOf = (
   startsS: readonly number[],
   isTimeUp = true,

@@ -23,7 +23,7 @@ const RECORD = 'a'.repeat(64);
 const ALL = Array.from({ length: 12 }, (_, index) => ({ ...newItem(index), modifiedNs: '1' }));
 const [COMMITTING, FAILED] = [0, 1];
 
-/** The transactions of a copy have no digests. */
+/** Sets a dummy digest, because the transactions of an in-memory ledger copy have none. */
 const withDigest = (state: ShardState): ShardState => Object.assign(state, { last: RECORD });
 
 /** A run on one shard, which records what it writes. */
@@ -51,7 +51,10 @@ const runOn = (state: ShardState, selection: number, options: SelectorOptions = 
   return { selector, list, replace };
 };
 
-/** One item is committing and one has failed. The others are done, every second one with a result. */
+/**
+ * A shard in which one item is committing and one has failed. The others are done, and half of them
+ * have a result record.
+ */
 const finished = async (): Promise<ShardState> => {
   const state = emptyShard(EPOCH, 0, 1);
   const { submit } = ledgerCopy([state], { view: 1, selection: 1, outdated: new Set() }, silentLog);

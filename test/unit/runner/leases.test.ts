@@ -1,6 +1,6 @@
 /**
- * Taking leases back from outside of a job: what the ledger admits of a writer that is no member, and
- * the race of an operator with masters, on locks that lie and replies that are lost. [P-59]
+ * Tests revoking leases from outside a job: which operations the ledger accepts from a non-member,
+ * and races between an operator and the masters, with broken locks and lost replies. [P-59]
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -106,7 +106,7 @@ test('P-59 a non-member may only revoke leases', (t) => {
   assert.equal(checkStep(prior, imageOf(state)), null);
   const item = state.items.get(itemOf(1));
   assert.deepEqual([item?.phase, item?.owner, item?.grants, item?.attempts], ['pending', '', 1, 0]);
-  // The former holder is told so, and whoever comes next has a higher token.
+  // The former holder's completion is rejected as stale, and the next holder gets a higher token.
   const writer = { incarnation: first, view: 1, members };
   const late = prepare(state, writer, [
     { kind: 'complete', item: itemOf(1), token: 1, result: someResult },
@@ -139,7 +139,8 @@ test("when an operator's release races with a master's completion, exactly one s
     const wanted = held.map(({ item, state }) => ({ item, token: state.grants }));
     const finish = [a, b].flatMap((ledger, index) =>
       (leases[index] ?? []).map(async (lease) => {
-        // Some complete, some decide: in the midst of the release.
+        // While the leases are being revoked, some holders complete their item and others start a
+        // commit.
         const isDecided = Number.parseInt(lease.item.slice(0, 2), 16) % 2 === 0;
         const moved = isDecided
           ? await ledger.beginCommit(lease, 'c'.repeat(64))
@@ -151,7 +152,7 @@ test("when an operator's release races with a master's completion, exactly one s
     const completed = new Map((await Promise.all(finish)).map(({ item, ok }) => [item, ok]));
     for (const [index, outcome] of (await released).entries()) {
       const { item = '' } = wanted[index] ?? {};
-      // Exactly one of both: the holder's completion, or the operator's release.
+      // Exactly one must succeed: the holder's completion or the operator's release.
       assert.equal(outcome === 'released', completed.get(item) === false, `seed ${seed} ${item}`);
       assert.ok(outcome === 'released' || outcome === 'decided', `seed ${seed} ${outcome}`);
     }
@@ -175,7 +176,7 @@ test('a master detects that its lease was revoked without being notified by a pe
   const answers = await revokeLeases(options, world.ports(), [{ item, token }]);
   assert.deepEqual(answers, ['released']);
   assert.equal(ledger.wasRevoked(taken), false, 'not yet');
-  // A shard at a time.
+  // Each call checks one shard.
   for (let looks = 0; looks < SHARDS; looks++) await ledger.checkRevocations();
   assert.deepEqual([ledger.wasRevoked(taken), ledger.wasRevoked(kept)], [true, false]);
   const again = await revokeLeases(options, world.ports(), [{ item, token }]);

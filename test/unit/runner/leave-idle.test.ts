@@ -10,7 +10,7 @@ import type { MasterOptions } from '../../../src/runner/master/options.ts';
 import type { MasterEvent, MasterOutcome } from '../../../src/coordinator/members/events.ts';
 import type { MasterPorts } from '../../../src/base/ports/master.ts';
 
-/** Another master runs the last item. */
+/** The progress that an idle master sees while another master runs the last item. */
 const IDLE: ProgressEvent = {
   kind: 'progress',
   items: 9,

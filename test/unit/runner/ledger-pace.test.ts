@@ -1,4 +1,4 @@
-/** How many transactions the ledger's masters write, and whom they keep waiting. */
+/** Tests how many ledger transactions masters write, and how long requests wait for them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { World, incarnationOf, newItem, someResult } from '../../support/ledger-world.ts';
@@ -6,7 +6,7 @@ import { World, incarnationOf, newItem, someResult } from '../../support/ledger-
 const [first, second] = [incarnationOf(0), incarnationOf(1)];
 const items = (count: number) => Array.from({ length: count }, (_, index) => newItem(index));
 
-/** Virtual milliseconds that it takes. */
+/** Measures how many virtual milliseconds `what` takes. */
 const waited = async (world: World, what: () => Promise<unknown>): Promise<number> => {
   const began = world.clock.now();
   await what();
@@ -28,7 +28,7 @@ test("a claim does not lock or write other masters' shards if they turn out to b
   await world.clock.sleep(5_000);
   const before = { ...b.counters };
   assert.deepEqual(await b.claim(64), []);
-  // Its own shards cost one refused transaction each: there it expects nobody.
+  // Each of b's own shards costs one rejected transaction, because b expects no other writer there.
   assert.equal(b.counters.transactions - before.transactions, 8);
   assert.equal(b.counts().pending, 0, 'it has read all of them');
   const again = { ...b.counters };

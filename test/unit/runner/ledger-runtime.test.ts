@@ -33,7 +33,7 @@ const pair = async (world: World): Promise<[Ledger, Ledger]> => {
   return [a, b];
 };
 
-/** Position up to which each shard's log stands. */
+/** The number of ledger files written, over all shards. */
 const written = (world: World): number =>
   [...world.files.keys()].filter((name) => name.includes('/ledger/')).length;
 
@@ -314,7 +314,8 @@ test('the ledger detects a create call that reports success although another tra
       directory: {
         ...ports.directory,
         createOnce: async (path, bytes) => {
-          // The victim reads what stands there after a report of its position, while the answer is under way.
+          // While the victim's own write is still in flight, it learns the other master's position
+          // and reads that master's transaction.
           await honest.add([newItem(0)]);
           await victim.catchUp(honest.positions());
           await ports.directory.createOnce(path, bytes);

@@ -1,4 +1,7 @@
-/** Which finished items today's limits make outdated, and which ends at a limit count as done. */
+/**
+ * Tests which finished items become outdated under the current limits, and when an attempt that hit
+ * a limit counts as done.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AttemptResult } from '../../../src/base/records/items/item.ts';

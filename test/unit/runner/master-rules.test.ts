@@ -1,4 +1,4 @@
-/** Every state that a master's life can reach, by every order of what may happen to it. */
+/** Explores every reachable state of a master's lifecycle, under every ordering of events. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -36,7 +36,7 @@ const HAPPENINGS: readonly LifecycleEvent[] = [
   { kind: 'time', nowMs: 30 },
 ];
 
-/** The first statement that does not hold for a step, or ''. */
+/** Describes the first invariant that a transition violates, or returns '' if all hold. */
 const faultOf = (before: LifecycleState, happening: LifecycleEvent, step: Step): string => {
   const { state, effects } = step(before, happening);
   const kinds = effects.map(({ kind }) => kind);
@@ -126,7 +126,7 @@ test('a master that lost its proof stays suspended until the next view, or fails
   assert.equal(stepMaster(state, { kind: 'time', nowMs: 9 }).state, state);
   assert.equal(stepMaster(state, { kind: 'time', nowMs: 10 }).state.stage, 'failing');
   assert.equal(stepMaster(state, { kind: 'superseded' }).state.stage, 'changing');
-  // A master that slept meanwhile has its time from when it woke.
+  // If the master was suspended in the meantime, its deadline counts from when it woke up.
   const later = stepMaster(state, { ...doubted, untilMs: 50 }).state;
   assert.equal(stepMaster(later, { kind: 'time', nowMs: 40 }).state, later);
 });

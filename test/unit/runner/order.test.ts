@@ -1,4 +1,4 @@
-/** The order in which pending items are granted. */
+/** Tests the order in which pending items are leased. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Ledger } from '../../../src/runner/ledger/ledger.ts';
@@ -8,7 +8,7 @@ import { World, incarnationOf, itemOf, newItem, seeded } from '../../support/led
 const [first, second] = [incarnationOf(0), incarnationOf(1)];
 const range = (count: number): number[] => Array.from({ length: count }, (_, index) => index);
 
-/** `newItem` stores the index as the size, by which a lease is recognised. */
+/** `newItem` stores the index as the item's size, which the tests use to identify a lease. */
 const listed = (index: number, place = index + 1) => ({
   ...newItem(index),
   parameters: [{ name: '#', value: `${place}` }] as [{ name: string; value: string }],

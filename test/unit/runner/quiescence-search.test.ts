@@ -1,9 +1,12 @@
 /**
- * The end of a job, searched: a root, the voucher of the only shard and a third master, each of which may write
- * there, read registers late, and be in another view than the others, while the voucher may die at any moment.
+ * Exhaustively searches the protocol by which masters agree that a job is finished, in which root
+ * calls a vote (a ballot). The model has three masters: root, the owner of the only shard (its
+ * "voucher"), and one more. Each may write to the shard, read the others' published state (frames)
+ * late, and be in a different view. The voucher may die at any moment.
  *
- * What must hold: when root leaves, nothing is open in the shard and nobody writes there any more. Each rule that
- * this rests on is left out once, and the search must then find a job that ends with an open item.
+ * The invariant: when root exits, the shard has no open item and no master can still write to it.
+ * Each rule that this depends on is also disabled in turn, and the search must then find a job that
+ * ends with an open item.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -22,7 +25,9 @@ const SHARD = 1;
 const MASTERS = [0, 1, 2] as const;
 type Name = (typeof MASTERS)[number];
 const ADDS_MAX = 1;
-/** In each view: quiescence.test.ts searches what follows an abort. */
+/**
+ * The number of ballots per view. quiescence.test.ts covers what happens after a ballot is aborted.
+ */
 const BALLOTS_MAX = 1;
 
 interface Frame {
@@ -37,11 +42,14 @@ interface Master {
   readonly view: number;
   readonly isFenced: boolean;
   readonly read: number;
-  /** The highest number that it knows to exist. */
+  /** The highest transaction number that this master knows to exist. */
   readonly known: number;
   readonly isFrozen: boolean;
   readonly peer: PeerGate;
-  /** The last word that it has read: root of each other master, the others of root. */
+  /**
+   * The last frame read from each peer. Root tracks every other master, and the others track only
+   * root.
+   */
   readonly sees: readonly (Frame | null)[];
   readonly frame: Frame;
 }
@@ -57,15 +65,20 @@ interface World {
   readonly ballots: number;
 }
 
-/** Rules that are left out. */
+/** Each flag disables one rule of the protocol. */
 interface Broken {
-  /** A voucher answers by what it has read, whatever others say that they have written. */
+  /** The voucher answers based on what it has read, ignoring the writes that others report. */
   readonly unread?: true;
-  /** A master tells what it has read, and not what it wrote without reading. */
+  /**
+   * A master reports only the position that it has read, omitting transactions that it wrote
+   * without reading.
+   */
   readonly unreported?: true;
-  /** Who becomes the voucher trusts what it has read before. */
+  /**
+   * A master that becomes the voucher trusts its earlier reads, instead of fencing the shard first.
+   */
   readonly unfenced?: true;
-  /** A word of an older view counts. */
+  /** Frames from older views are accepted. */
   readonly anyView?: true;
 }
 
@@ -103,7 +116,10 @@ class Search {
   private readonly broken: Broken;
   readonly seen = new Set<string>();
   private readonly numbers = new Map<string, number>();
-  /** The parts of the world whose moves are being made. A move leaves most of them as they are. */
+  /**
+   * Caches `numberOf` for the parts of the state being expanded, because a move leaves most of them
+   * unchanged.
+   */
   private current = new Map<object, number>();
   ended = 0;
 
@@ -118,7 +134,10 @@ class Search {
     return { ...world, masters };
   }
 
-  /** What it read last of another master, if that counts in its view. */
+  /**
+   * The last frame that `master` read from another master, provided that it is valid in the current
+   * view.
+   */
   private word(master: Master, of: Name): Frame | null {
     const frame = master.sees[of] ?? null;
     return this.broken.anyView === true || frame?.view === master.view ? frame : null;
@@ -189,7 +208,7 @@ class Search {
         const frame = world.masters[other]?.frame;
         if (other === name || frame === undefined || (name !== 0 && other === 1)) continue;
         const { view, ballot } = frame;
-        // Of root the others keep its ballot, of each other nothing.
+        // Non-root masters remember only root's ballot, and nothing of each other's frames.
         const kept = name === 0 ? frame : { ...unsaid, view, ballot };
         const isKept = name === 0 || other === 0;
         const sees = master.sees.map((before, index) =>
@@ -200,9 +219,10 @@ class Search {
       }
       const mayWrite = !master.isFrozen && master.isFenced && master.view >= logView;
       if (mayWrite && adds < ADDS_MAX) yield this.write(world, name, true);
-      // Who takes the item has read the log; taking and completing it are one step here.
+      // A master that claims the item has read the log. Claiming and completing are a single step
+      // in this model.
       if (mayWrite && log.at(-1) === true) yield this.write(world, name, false);
-      // Who has acknowledged the end leaves.
+      // A master exits once it has acknowledged the end of the job.
       const hasLeft = master.peer.state === 'committed';
       if (isVoucherDead && master.view === 1 && !hasLeft) yield this.enter(world, name);
       if (!master.isFenced) {
@@ -211,7 +231,8 @@ class Search {
         yield this.change(fenced, name, { isFenced: true, read: number, known: number });
       }
     }
-    // The last move is searched first, and most missing rules show soon after this one.
+    // Yield the voucher's death last, so that it is explored first. Most disabled rules cause a
+    // violation soon after it.
     if (!isVoucherDead) yield { ...world, isVoucherDead: true };
   }
 
@@ -231,7 +252,7 @@ class Search {
     });
   }
 
-  /** Equal parts get the same number, which keeps the keys of worlds short. */
+  /** Gives equal parts the same number, which keeps the keys of visited states short. */
   private numberOf(part: Master | RootGate): number {
     const known = this.current.get(part);
     if (known !== undefined) return known;
@@ -246,7 +267,7 @@ class Search {
     return JSON.stringify([log, logView, isVoucherDead, parts, adds, ballots]);
   }
 
-  /** The first world in which root has left a job that goes on, or null. */
+  /** Returns the first state in which root has exited while the job is unfinished, or null. */
   run(): World | null {
     const queue = [start];
     this.seen.add(this.keyOf(start));
@@ -286,7 +307,8 @@ for (const rule of ['unread', 'unreported', 'unfenced', 'anyView'] as const)
     try {
       assert.notEqual(search.run(), null);
     } catch (error) {
-      // A master that has voted hears of a transaction after the decision.
+      // The violation can also trip an assertion, when a master that has voted learns of a
+      // transaction after the decision.
       assert.match(String(error), /a prepared master has written no transaction/);
     }
   });

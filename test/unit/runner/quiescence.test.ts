@@ -113,8 +113,9 @@ test('P-65: a peer acknowledges a commit only if it voted yes on the same ballot
 });
 
 test('no interleaving of two masters finishes the job while work or an unread transaction remains', () => {
-  // A tiny world: root and one peer; the peer may get work (a transaction) at any time it is not
-  // frozen; registers are read with any delay. Breadth first over all reachable states.
+  // A breadth-first search of all reachable states, with root and one peer. The peer may get work
+  // (a transaction) whenever it is not frozen for a vote. Each master reads the other's state with
+  // an arbitrary delay.
   interface World {
     root: RootGate;
     peer: PeerGate;

@@ -1,4 +1,4 @@
-/** The records of done calls are read several at a time. */
+/** Tests that the records of completed Python calls are read concurrently. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { appendFileSync, mkdirSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** Keys of format 5 that this release does not originate: it passes them on, or refuses the record. */
+/**
+ * Tests the keys of storage format 5 that this release never creates itself. It must either
+ * preserve them or reject the record.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readCompletions, completionsOf } from '../../../src/runner/ledger/completions.ts';

@@ -1,4 +1,4 @@
-/** How many attempts an item gets, with one ingredient changed at a time. */
+/** Tests how many attempts an item gets, varying one factor at a time. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {

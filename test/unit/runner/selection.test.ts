@@ -1,4 +1,4 @@
-/** The selection in one shard of the ledger, and what else format 3 holds. */
+/** Tests the selection within one ledger shard, and the other features of storage format 3. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLog } from '../../../src/base/ports/log.ts';
@@ -32,7 +32,10 @@ import { incarnationOf, itemOf, newItem, someResult } from '../../support/ledger
 const epoch = 'e'.repeat(64);
 const [DONE, FAILED, PENDING, LEASED] = [itemOf(0), itemOf(1), itemOf(2), itemOf(3)];
 
-/** Each view has one member of its own. Returns why the transaction is invalid, or ''. */
+/**
+ * Applies a transaction in `view`. Each view has a single, different member. Returns why the
+ * transaction is invalid, or ''.
+ */
 const write = (state: ShardState, view: number, operations: Operation[]): string => {
   const incarnation = incarnationOf(view);
   const entry: Operation = { kind: 'view', members: [incarnation], lone: true, selection: view };

@@ -1,4 +1,7 @@
-/** The order in which descendants enter the selection. */
+/**
+ * Tests the order in which an item's descendants (items created from its output) enter the
+ * selection.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLog } from '../../../src/base/ports/log.ts';
@@ -7,7 +10,7 @@ import { emptyShard } from '../../../src/runner/ledger/rules/ledger.ts';
 import { Selector, type SelectorLedger } from '../../../src/runner/ledger/selection/selector.ts';
 import { itemOf, newItem } from '../../support/ledger-world.ts';
 
-/** Each item has left the next one; the last one is pending. */
+/** Each item's output became the next item. The last one is pending. */
 const CHAIN = [0, 1, 2, 3].map((index) => itemOf(index));
 
 const filesOf = (item: string) =>

@@ -1,4 +1,7 @@
-/** How many assignments a worker may have at once, and what each trait of a pool changes. */
+/**
+ * Tests how many commands may be assigned to a worker at once (its slots), and how the worker
+ * pool's properties affect that.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { WorkerPool } from '../../../src/base/ports/workers.ts';
@@ -32,7 +35,7 @@ const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): WorkerSlo
 
 test("a worker's queue starts with one slot and grows while commands are short", () => {
   assert.equal(assignAll(afterQuickCommands(0)), 1);
-  // The average has fallen to 28 ms, which is not quick.
+  // The average duration has fallen to 28 ms, which does not count as quick yet.
   assert.equal(assignAll(afterQuickCommands(27)), 1);
   // At 22 ms, five commands fill the 100 ms of a worker's queue.
   const slots = afterQuickCommands(29);

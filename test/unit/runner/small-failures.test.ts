@@ -1,4 +1,7 @@
-/** Rules by which a failure stays as small as it was: who runs alone, who takes what, when a job is stopped. */
+/**
+ * Tests the rules that contain failures: which items run alone, which master takes which item, and
+ * when a job is stopped.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { sealRecord, sealedDigest } from '../../../src/base/records/envelope.ts';
@@ -179,7 +182,7 @@ test('--max-failures counts only the current run, and a percentage applies only 
   assert.equal(byCount.check({ done: 10, failed: 5 }), null);
   assert.equal(byCount.check({ done: 10, failed: 6 }), null);
   assert.match(byCount.check({ done: 12, failed: 7 }) ?? '', /^2 of 4 items/);
-  // Failed ones are run again.
+  // The failure count drops when failed items are retried.
   assert.equal(byCount.check({ done: 12, failed: 0 }), null);
   assert.match(byCount.check({ done: 12, failed: 2 }) ?? '', /^2 of 4 items/);
   const byPart = new FailureLimit({ percent: 10 });

@@ -56,7 +56,7 @@ const ask = (state: ShardState, ...requests: LedgerRequest[]): void => {
 const roll = (state: ShardState): void =>
   write(state, [{ kind: 'roll', segment: segmentName(state.number + 2, nonce) }]);
 
-/** Items in every phase, each with something in each of its fields. */
+/** A shard with items in every phase, and with all their fields populated. */
 const busyShard = (done = 3): ShardState => {
   const state = emptyShard(epoch, 0, 1);
   ask(state, {
@@ -135,7 +135,10 @@ test('an invalid snapshot is rejected with the reason', (t) => {
   const whole = bytesOf(busyShard());
   const end = whole.indexOf(10);
   const body = whole.subarray(end + 1);
-  /** As a careful forger would: header and checksum fit. */
+  /**
+   * Builds a modified snapshot with a matching header and checksum, so that only its content is
+   * invalid.
+   */
   const resealed = (changed: Buffer, header: Record<string, unknown> = {}): Buffer => {
     const { digest: _, ...old } = JSON.parse(whole.toString('utf8', 0, end)) as { digest: string };
     const sha256 = createHash('sha256').update(changed).digest('hex');

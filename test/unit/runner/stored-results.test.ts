@@ -15,7 +15,10 @@ const recordOf = (token: number): Uint8Array => {
   return buildResult({ epoch: EPOCH, lease, result: noResult(lease, 1), files: [] });
 };
 
-/** A client that has cached each part of the path as absent, until it lists that part's directory. */
+/**
+ * A client with a negative cache entry for each component of the path. An entry is cleared only
+ * when its parent directory is listed.
+ */
 const behindCachedAbsences = (path: string, bytes: Uint8Array): StoredResultFiles => {
   const names = path.split('/');
   let known = 0;

@@ -1,4 +1,4 @@
-/** The time left that people read, against jobs whose end is known. */
+/** Tests the displayed estimate of the remaining time against jobs with a known duration. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { leftText, TimeLeft } from '../../../src/runner/master/rules/time-left.ts';
@@ -10,7 +10,7 @@ interface Job {
 
 const STEP_MS = 500;
 
-/** What was told at each moment, and what was true. */
+/** Simulates a job, and returns the estimated and the actual remaining time at each step. */
 const play = ({
   workers,
   durationsMs,
@@ -35,7 +35,7 @@ const play = ({
   return said;
 };
 
-/** Between half and twice as long, from one item of mean length to the next. */
+/** Durations that vary between 0.5 and 1.5 times `meanMs`. */
 const varied = (count: number, meanMs: number): number[] =>
   Array.from({ length: count }, (_, index) => meanMs * (0.5 + ((index * 7919) % 101) / 100));
 

@@ -1,4 +1,7 @@
-/** When a master that has only so much time begins nothing more, and when it ends what runs. */
+/**
+ * Tests when a master with a time limit stops starting commands, and when it terminates the running
+ * ones.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { jobEndIn } from '../../../src/jobs/site/job-end.ts';
@@ -38,7 +41,7 @@ test('a --timeout longer than the whole allocation does not prevent items from s
   assert.equal(needed.ms, 0);
 });
 
-/** Time that goes on when it is told to. */
+/** A clock that advances only when the test calls `pass`. */
 const clockOf = () => {
   let nowMs = 1_000;
   const sleepers: { readonly atMs: number; readonly wake: () => void }[] = [];

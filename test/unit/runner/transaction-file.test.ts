@@ -7,7 +7,10 @@ import type { LedgerContext } from '../../../src/runner/ledger/types.ts';
 
 const TIMEOUT_MS = 1_000;
 
-/** A directory whose create-once fails so often with this errno; sleeping moves its clock. */
+/**
+ * A directory whose `createOnce` fails `failures` times with `errno`, and a clock that advances on
+ * each sleep.
+ */
 const failing = (errno: string, failures: number) => {
   const seen = { nowMs: 0, attempts: 0, listed: [] as string[], asked: 0 };
   const fault = Object.assign(new Error(errno), { code: errno });

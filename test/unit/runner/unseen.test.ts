@@ -1,4 +1,7 @@
-/** Leases whose content shows late: they wait beside the workers, bounded in time. */
+/**
+ * Tests leased items whose input is not visible on this host yet. They wait for a limited time,
+ * without occupying a worker.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { CorpusPort } from '../../../src/base/ports/corpus.ts';
@@ -25,7 +28,7 @@ const leaseOf = (letter: string): Lease => ({
   attempts: 1,
 });
 
-/** Time passes only where somebody sleeps. */
+/** A clock that advances only through `sleep`. */
 const clockOf = () => {
   let nowMs = 0;
   return {

@@ -100,7 +100,8 @@ test("FileFinder's cached directory listing never hides an existing or newly cre
     };
     for (let round = 0; round < 2; round++) {
       for (let value = 0; value < 50; value++) assert.deepEqual(await named(`${value}`), []);
-      // Longer than a tick of the file system's clock, after which a listing may be made.
+      // Wait for more than one tick of the file system's clock, after which the directory's listing
+      // may be cached.
       await sleep(30);
     }
     const real = ['é.dat', 'sub/b', './é.dat', join(process.cwd(), 'sub/b')];

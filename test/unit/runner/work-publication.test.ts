@@ -1,4 +1,6 @@
-/** A result between its commit and its publication when the lock's proof is lost. */
+/**
+ * Tests what happens to a result if the lock proof is lost between its commit and its publication.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
@@ -35,7 +37,10 @@ const turns = async (): Promise<void> => {
   for (let turn = 0; turn < 50; turn++) await new Promise((wake) => setImmediate(wake));
 };
 
-/** One item on its way; `proof` is asked at each look, and each step waits for `go`. */
+/**
+ * Sets up one item in progress. The test controls when its commit completes and when the proof is
+ * lost.
+ */
 const scene = () => {
   const calls: string[] = [];
   const errors: unknown[] = [];

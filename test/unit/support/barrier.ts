@@ -1,8 +1,8 @@
-/** A clock that moves only when nothing else can, and an exchange in memory under it. */
+/** A virtual clock, and an in-memory barrier through which masters exchange messages in tests. */
 import type { Clock } from '../../../src/base/ports/clock.ts';
 import type { Exchange, ExchangeResult } from '../../../src/base/ports/exchange.ts';
 
-/** Time moves to the next sleeper only when every other task waits. */
+/** A clock that jumps to the end of the next sleep, but only when every task is waiting. */
 export class VirtualClock implements Clock {
   #nowMs = 1000;
   readonly #sleepers = new Set<{ readonly atMs: number; readonly wake: () => void }>();
@@ -40,9 +40,9 @@ export class VirtualClock implements Clock {
 /** An all-masters barrier in memory, with one deadline. */
 export class Bus {
   readonly phases: string[] = [];
-  /** Runs when all words of a phase are there, before anybody gets them. */
+  /** Called once all messages of a phase have arrived, before any master receives them. */
   onPhase: (phase: string) => void = () => undefined;
-  /** What the others receive instead of a master's word. */
+  /** Returns the message that the others receive in place of the one that a master sent. */
   tamper: (phase: string, rank: number, word: Record<string, unknown>) => unknown = (
     _phase,
     _rank,

@@ -1,4 +1,7 @@
-/** Of the contract of ports: names under which anybody may have put anything, and fresh ones. */
+/**
+ * Cases for ports-contract.ts that cover paths with untrusted content, and the `fresh-name` write
+ * mode, in which each write creates a new file.
+ */
 import assert from 'node:assert/strict';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import { FRAME_FILES_KEPT } from '../../../src/base/records/limits.ts';
@@ -54,7 +57,7 @@ export const nameCases: Record<string, (subjects: ContractSubjects) => Promise<v
     assert.deepEqual(names, kept.toSorted());
     const seen = second.directory.readFresh(`registers/t.d/${newest}.json`, MAX);
     assert.equal(text(seen), `frame ${newest}\n`);
-    // A number that is taken is nobody's to write again.
+    // A sequence number that is already in use cannot be written again.
     assert.throws(() => trail.write(bytesOf('again'), newest), FlockstepError);
   },
 };

@@ -1,4 +1,4 @@
-/** What the cases of the ports' contract share. */
+/** Helpers shared by the test cases of ports-contract.ts. */
 import assert from 'node:assert/strict';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
 import type { Clock } from '../../../src/base/ports/clock.ts';

@@ -1,4 +1,7 @@
-/** Masters in one process, each with its own register and its own sight of the others', on real files. */
+/**
+ * Sets up several masters in one process, on real files. Each has its own register (the file in
+ * which it publishes its state), and reads the others' registers independently.
+ */
 import type { TestContext } from 'node:test';
 import { RealDirectory } from '../../../src/host/fs/directory.ts';
 import { RealClock } from '../../../src/host/process/clock.ts';

@@ -1,4 +1,4 @@
-/** What a corpus finds in inputs that a test has put there. */
+/** Helpers that create input files and scan them as a master would. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';

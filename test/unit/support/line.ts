@@ -1,4 +1,7 @@
-/** Runs the commands of a line without a job, and asks the rules what a later run would find. */
+/**
+ * Runs a command on items without creating a job, and applies the change detection rules to see
+ * what a later run would find.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, statSync } from 'node:fs';
@@ -41,7 +44,7 @@ export const recordsOf = (epoch: string): OutputRecords => {
   return new OutputRecords(resolve('.flockstep'), epoch);
 };
 
-/** Waits until the next write gets a later time than the last one. */
+/** Waits until a new write would get a later timestamp than the previous one. */
 export const awaitTick = (): void => {
   const touch = (): bigint => {
     put('.', { '.flockstep/tick': 'now' });
@@ -52,7 +55,7 @@ export const awaitTick = (): void => {
 
 const MARKS = { job: '.flockstep/job', logs: '.flockstep/logs', run: '.flockstep/view' };
 
-/** The values of an item's name are separated by spaces. */
+/** Creates an item whose values are the space-separated words of `name`. */
 export const itemOf = (name: string) => ({
   id: '',
   out: null,
@@ -60,7 +63,7 @@ export const itemOf = (name: string) => ({
   parameters: name.split(' ').map((value, at) => ({ name: `${at + 1}`, value })),
 });
 
-/** The verdict on a done attempt that has recorded `paths`. */
+/** Evaluates whether a successful attempt that recorded `paths` is outdated. */
 export const verdictOn = (
   job: JobPaths,
   paths: readonly ComparedPath[],

@@ -1,7 +1,8 @@
 /**
- * A small world for the proof: one disk, several clients with faults of their own, an exchange in
- * memory and a clock that only moves when nothing else can. Not a file system: just enough of the
- * two ports, so that the proof is tested by itself.
+ * A minimal environment for testing the lock proof in isolation: one disk, several clients with
+ * individual faults, an in-memory message exchange, and a clock that advances only when every task
+ * is waiting. It implements only as much of the directory and lock interfaces as the proof needs.
+ * Each round of the proof is called a generation.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -43,17 +44,23 @@ export const rootObserver = (label: string, locks: LockPort, path: string): Root
 
 /** What goes wrong on one master's client. */
 export interface Faults {
-  /** Every attempt reports "acquired", and excludes nobody. */
+  /** Every lock attempt reports "acquired", without excluding other masters. */
   readonly lockAlwaysAcquired?: boolean;
-  /** Locks whose file's path contains this are granted on the client, whoever holds them. */
+  /** Locks whose path contains this text are granted locally, even if another master holds them. */
   readonly grantsLocally?: string;
-  /** The server refuses whoever holds a lock already, and excludes nobody. */
+  /**
+   * The server denies a lock to any client that already holds one, but does not make clients
+   * exclude each other.
+   */
   readonly oneLockEach?: boolean;
-  /** Nobody reads the file of a lock that another one holds. */
+  /** Locks are mandatory: a file cannot be read while another master holds its lock. */
   readonly mandatory?: boolean;
-  /** Its locks go with the process that has them, and whoever closes them hears it. */
+  /**
+   * The client's locks are lost when the process that holds them dies, and closing them reports an
+   * error.
+   */
   readonly losesLocks?: boolean;
-  /** Each attempt takes so long. */
+  /** The duration of each lock attempt. */
   readonly lockTakesMs?: number;
   /** Every attempt fails with this errno. */
   readonly lockErrno?: string;
@@ -61,13 +68,16 @@ export interface Faults {
   readonly openAfter?: Promise<void>;
   /** The lock call never returns. */
   readonly lockHangs?: boolean;
-  /** Closing does not release. */
+  /** Closing the file does not release its lock. */
   readonly closeKeepsLock?: boolean;
-  /** A file that was read once keeps its content for this client, for ever or for so long. */
+  /**
+   * The client caches a file's content after reading it, either forever (true) or for this many
+   * milliseconds.
+   */
   readonly staleReopen?: boolean | number;
-  /** A directory that was listed once keeps its names for this client, likewise. */
+  /** Like `staleReopen`, but for directory listings. */
   readonly staleListing?: boolean | number;
-  /** The n-th port operation of this master throws. */
+  /** This master's file or lock operation number `index` throws `error`. */
   readonly throwAtOperation?: { readonly index: number; readonly error: unknown };
 }
 
@@ -82,7 +92,7 @@ export class Disk {
   readonly files = new Map<string, Inode>();
   rootIdentity: FileIdentity;
   openDescriptors = 0;
-  /** All that were ever opened. */
+  /** The total number of descriptors ever opened. */
   openedDescriptors = 0;
   #inodes = 100;
 
@@ -106,13 +116,13 @@ export class Disk {
   }
 }
 
-/** Of master 0 in a generation 0 of two clients. */
+/** The lock file that master 0 holds in generation 0 of a proof between two clients. */
 export const LOCK_PATH = `${layout.state(EPOCH)}/${layout.clusterLock(1, 1)}`;
 
 const storeError = (errno: string, path: string): Error =>
   new FlockstepError('E_STORE', `${errno}: ${path}`, { details: { errno } });
 
-/** The two ports as one master's client shows them. */
+/** The directory and lock interfaces as seen from one master's client. */
 export class Client {
   operations = 0;
   preparations = 0;
@@ -129,7 +139,7 @@ export class Client {
     this.#clock = clock;
   }
 
-  /** What a cache shows, if it is still there. */
+  /** Returns the cached value, or null if there is none or it has expired. */
   #cached<T>(
     seen: { readonly value: T; readonly atMs: number } | undefined,
     stale: boolean | number = false,
@@ -305,7 +315,7 @@ export class Client {
 }
 
 let drawn = 0;
-/** Unpredictable to nobody, unique to each draw. */
+/** A deterministic source of "random" values that never repeats. */
 export const testRandom = {
   hex: (count: number): string =>
     createHash('sha256')
@@ -330,7 +340,7 @@ export interface Scenario {
   readonly timeoutMs?: number;
   /** Ranks that never show up. */
   readonly absent?: readonly number[];
-  /** Rejections are part of the outcome instead of the test's failure. */
+  /** If true, promise rejections are returned in the outcome instead of failing the test. */
   readonly mayReject?: boolean;
   readonly prepareBus?: (bus: Bus) => void;
 }
@@ -397,7 +407,8 @@ export const runGeneration = async (scenario: Scenario): Promise<Outcome> => {
       roots: [rootObserver('state root', client.locks, layout.state(EPOCH))],
     };
     const input = plan.overrides?.(plain) ?? plain;
-    // As a master would: the token follows from the generation that it believes in.
+    // As in a real master, the token is derived from the generation that this master considers
+    // current.
     const token = exchangeToken(lockIdentity(input.epoch), input.generation);
     const exchange =
       input.exchange === plain.exchange ? bus.exchangeOf(rank, token) : input.exchange;

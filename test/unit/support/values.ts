@@ -10,7 +10,7 @@ import { temporaryDirectory } from '../../support/fs.ts';
 
 export interface Seen {
   readonly items: readonly FoundInput[];
-  /** Values of each item without its place, joined by a bar. */
+  /** Each item's values, without its position, joined with "|". */
   readonly rows: readonly string[];
   readonly refused: readonly string[];
   readonly remarks: readonly string[];
@@ -64,6 +64,6 @@ export const utf16 = (text: string, isBig = false): Buffer => {
   return isBig ? bytes.swap16() : bytes;
 };
 
-/** The line that each refusal or notice names first. */
+/** The first line number mentioned in each error or notice. */
 export const linesNamedIn = (texts: readonly string[]): number[] =>
   texts.flatMap((text) => /\bline (\d+)/.exec(text)?.[1] ?? []).map(Number);

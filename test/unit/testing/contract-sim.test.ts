@@ -1,4 +1,7 @@
-/** The simulated ports obey the contract: without faults, and under faults that they must hide. */
+/**
+ * Runs the contract tests (ports-contract.ts) against the simulated files, locks and clocks, both
+ * without faults and with faults that must stay invisible to callers.
+ */
 import {
   drawFaultPlan,
   SeededRandom,
@@ -22,7 +25,8 @@ portsContract('skewed clocks', simulated({ seed: 'contract', skewedClocks: true 
 for (let seed = 0; seed < 8; seed += 1) {
   const faults = {
     ...drawFaultPlan(new SeededRandom(seed), { visibilityMsMax: 1_500 }),
-    // Own reads of a register may be torn and stale too; the contract counts on exact ones.
+    // Disable these faults, because they also affect a master's reads of its own state file, which
+    // the contract tests expect to be exact.
     tornReads: { probability: 0, budget: 0 },
     staleReads: { probability: 0, budget: 0 },
   };

@@ -4,7 +4,7 @@ import { OUTPUT_ROOT, simulate } from '../../../src/testing/sim/index.ts';
 import { SimulatedOutputFiles } from '../../../src/testing/sim/output-files.ts';
 import { bytesOf, failsWith } from '../../support/fs.ts';
 
-/** A power loss keeps a random part of what is not durable. */
+/** Several seeds are needed, because a random part of the unsynced data survives a power loss. */
 const SEEDS = 20;
 
 const survivesPowerLoss = (seed: number, firstSync: 'fails' | 'works'): Promise<boolean> =>

@@ -1,4 +1,7 @@
-/** Each fault of the simulated files: that it can be seen, that it is counted, and where it ends. */
+/**
+ * Tests that each fault of the simulated file system is observable, is counted, and stays within
+ * its limits.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FlockstepError } from '../../../src/base/errors/errors.ts';
@@ -24,7 +27,10 @@ type Body = (parts: {
   reader: SimulatedPorts;
 }) => Promise<void>;
 
-/** A writer on client 0 and a reader on client 1, who both know the directory `d`. */
+/**
+ * Runs `body` with a writer on client 0 and a reader on client 1, both of which can see the
+ * directory `d`.
+ */
 const between = (faults: Partial<FaultPlan>, body: Body): Promise<void> =>
   simulate({ seed: 'files', clients: 2, faults: {} }, async (world) => {
     world.files.putDirectory(`${SHARED_ROOT}/d`);
@@ -35,7 +41,7 @@ const between = (faults: Partial<FaultPlan>, body: Body): Promise<void> =>
     await body({ world, writer, reader });
   });
 
-/** Virtual time until the condition holds, looked at every half millisecond. */
+/** Returns the virtual time until the condition holds, polling every half millisecond. */
 const timeUntil = async (world: SimulatedWorld, holds: () => boolean): Promise<number> => {
   const startMs = world.now;
   while (!holds()) {

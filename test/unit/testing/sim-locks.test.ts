@@ -1,4 +1,4 @@
-/** Locks of the simulated world: each way in which they may be broken, and what frees them. */
+/** Tests the simulated locks: each way in which they can be broken, and what releases them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { LockDescriptor } from '../../../src/base/ports/locks.ts';

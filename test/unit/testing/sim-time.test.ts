@@ -1,4 +1,7 @@
-/** Virtual time: order, skew, pauses, death, and the ways in which a world can be stuck. */
+/**
+ * Tests virtual time: event order, clock skew, pauses, kills, and the ways in which a simulation
+ * can get stuck.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SeededRandom, simulate, type SimulatedWorld } from '../../../src/testing/sim/index.ts';

@@ -1,4 +1,7 @@
-/** Workers and corpus of the simulated world: one execution from input to result, and its faults. */
+/**
+ * Tests the simulated workers, inputs and result storage, by following one execution from input to
+ * result, with and without faults.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ScanEntry } from '../../../src/base/ports/inputs.ts';

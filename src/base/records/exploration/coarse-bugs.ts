@@ -6,7 +6,10 @@ import { basename } from 'node:path';
 import { FAILED_CHECK, splitType, UNCAUGHT, type CrashCause, type CrashFrame } from './bugs.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
 
-/** Without a stack, version 0.1.0 may have named a frame after its file, as in `main_rs`. */
+/**
+ * Detects a frame that version 0.1.0 named after its source file, as in `main_rs`, because there
+ * was no stack trace.
+ */
 const isNamedAfterFile = ({ function: name, file }: CrashFrame): boolean =>
   file !== undefined && name === basename(file).replaceAll(/\W/g, '_');
 

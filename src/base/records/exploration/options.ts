@@ -34,16 +34,19 @@ export interface ExploreOptions {
   readonly coverage: CoverageBuild | null;
   readonly keep: 'new' | 'all';
   /**
-   * A child whose coverage is only a new combination of known edges and hit counts is kept while
-   * fewer than this many items are pending. If null, the threshold is derived from the number of
-   * workers.
+   * Some children reach no new edge or hit count, but only a new combination of known ones. Such a
+   * child is kept only while fewer than this many items are pending. If null, the threshold is
+   * derived from the number of workers.
    */
   readonly reserve: number | null;
   /** The command gets its input on standard input. */
   readonly readsStdin: boolean;
   /** The extension of the file that the command gets, without the dot. */
   readonly extension?: string;
-  /** Each worker has a pruning map for SymCC. */
+  /**
+   * `--prune`: each worker gives SymCC its own coverage map, and SymCC skips the branches that are
+   * already in it.
+   */
   readonly prunes: boolean;
   /**
    * The job stops after this long without a new edge or hit-count range. Null disables the limit.

@@ -7,7 +7,9 @@ import { MASTERS_INLINE_MAX } from '../limits.ts';
 import type { Frame } from '../record-kinds.ts';
 import { nameDigest } from './item-key.ts';
 
-/** The inputs whose name digest modulo `size` equals `rank` [P-154]. */
+/**
+ * One master's share of the inputs: those whose name digest modulo `size` equals `rank` [P-154].
+ */
 export interface Share {
   readonly rank: number;
   readonly size: number;
@@ -18,8 +20,8 @@ export const rankOfName = (name: string, size: number): number =>
 
 /**
  * Assigns a file to a rank by the digest of its origin (the path that identifies it). The ledger
- * retains that digest even for done items, so one ledger operation (`keep`) can reselect a master's
- * entire share.
+ * stores that digest even for done items, so a later run can add a master's entire share to its
+ * selection with a single ledger operation (`keep`).
  */
 export const rankOfOrigin = (origin: string, size: number): number =>
   size === 1 ? 0 : nameDigest(origin).readUInt32BE(0) % size;
@@ -62,10 +64,10 @@ export class TextsDigest {
 }
 
 /**
- * Starts the digest by which masters compare their input listings. It includes the partitioning
- * rule, because releases that predate `--makes` partition by name. Such a master computes a
- * different digest, which triggers a second scan that adds any inputs left out of every share
- * [P-155].
+ * Creates the digest with which masters check that they have listed the same inputs. The digest
+ * includes the partitioning rule, because releases that predate `--makes` partition by name instead
+ * of by origin. A master of such a release therefore computes a different digest, and the mismatch
+ * triggers a second scan, which adds any inputs that fell into nobody's share [P-155].
  */
 export const listingDigest = (): TextsDigest => {
   const digest = new TextsDigest();
@@ -74,9 +76,10 @@ export const listingDigest = (): TextsDigest => {
 };
 
 /**
- * Returns the combined report for the root master's listing once all its shares are in the ledger.
- * `reports` is indexed by rank. No share is counted twice, because only the masters that started
- * the run report a share, and only for their first scan.
+ * Sums the reports of the masters that listed the same inputs as the root master. Returns undefined
+ * until every share has been added to the ledger. `reports` is indexed by rank. No share is counted
+ * twice, because only the masters that started the run report a share, and only for their first
+ * scan.
  */
 export const completeListing = (
   reports: readonly (ListingReport | undefined)[],

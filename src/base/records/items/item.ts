@@ -32,8 +32,9 @@ export type FailureCause = (typeof FAILURE_CAUSES)[number];
 export const ADOPTED = 'adopted';
 
 /**
- * The `place` recorded for an upstream step's edited output. Such a path is checked for changes
- * even though it does not appear in the command.
+ * A recorded path's `place` normally gives its position in the command. This value marks an
+ * upstream step's edited output instead, which is checked for changes even though it does not
+ * appear in the command.
  */
 export const EDITED_OUTPUT = 'edited output';
 
@@ -71,7 +72,7 @@ export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];
 
 /**
- * A path that an attempt has recorded. `isOfEarlierRelease` is never stored:
+ * A path that an attempt has recorded for change detection. `isOfEarlierRelease` is never stored:
  * base/records/legacy/named-files.ts sets it when it converts an old record.
  */
 export type ComparedPath = NonNullable<AttemptResult['paths']>[number] & {
@@ -145,7 +146,10 @@ export interface ItemState extends ItemInput {
   readonly unseenBy?: readonly string[];
   /** How many times a master was lost while holding the item's lease. */
   readonly losses?: number;
-  /** The last selection that named the item (runner/ledger/rules/selection.ts). Absent means 0. */
+  /**
+   * The number of the last selection that included the item (runner/ledger/rules/selection.ts).
+   * Absent means 0.
+   */
   readonly selection?: number;
   /** The item still retains its result from before a rerun (runner/ledger/rules/retained.ts). */
   readonly retains?: true;
@@ -156,7 +160,10 @@ export interface ItemState extends ItemInput {
   readonly request?: number;
   /** How many times the item's command was killed because its master stopped. */
   readonly interruptions?: number;
-  /** How many of those interrupted attempts had their master's entire time limit available. */
+  /**
+   * How many of those attempts were interrupted even though they had their master's entire time
+   * limit available.
+   */
   readonly overruns?: number;
   /** The retry delay set by the last failure. Cleared by the next lease. */
   readonly delay?: Delay;

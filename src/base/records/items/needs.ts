@@ -58,7 +58,7 @@ export interface ItemNeeds {
    * runs alone on this master.
    */
   readonly cpuShare?: number;
-  /** The column of the time limit, on which all masters must agree. */
+  /** The column that gives each item's time limit. All masters must use the same column. */
   readonly timeoutColumn?: string;
 }
 
@@ -89,7 +89,10 @@ const combined = (amountOf: (resource: keyof Resources) => number): Resources =>
 export const subtractResources = (room: Resources, needs: Resources): Resources =>
   combined((resource) => room[resource] - needs[resource]);
 
-/** Drops each capacity that fits within another one. Few remain, however many hosts there are. */
+/**
+ * Drops each capacity that fits within another one. The result is short even if there are many
+ * hosts.
+ */
 export const largestOf = (capacities: readonly Resources[]): Resources[] => {
   let largest: Resources[] = [];
   for (const capacity of capacities)

@@ -1,4 +1,7 @@
-/** How a Python executor stores a call: the item's key and values, and the files that they name. */
+/**
+ * Defines how the Python `Executor` stores a function call as an item: the item's key, its values,
+ * and the files that those values refer to.
+ */
 import { hash } from 'node:crypto';
 import type { Parameters } from './item.ts';
 import { parseJson } from '../../strings/json.ts';
@@ -109,7 +112,7 @@ export interface OutcomeFields {
    * inside it.
    */
   readonly project?: string;
-  /** A digest of the script's options, if the user's code has read them in the worker. */
+  /** A digest of the script's command-line options, if the user's code read them in the worker. */
   readonly argv?: string;
   /**
    * A digest of the aliasing among the arguments: which containers were the same object. Absent if

@@ -1,13 +1,18 @@
 /**
- * The rows of done items in snapshots before version 5 (runner/ledger/rules/snapshot.ts has the
- * current format).
+ * Upgrades the rows of done items in ledger snapshots before version 5
+ * (runner/ledger/rules/snapshot.ts
+ * has the current format). A snapshot line is a one-letter tag followed by fixed-size rows in
+ * base64.
+ * The tag also shows whether each row ends with the digest of its result record. Sizes are in
+ * bytes.
  *
  *   version   tag   tag with records   fields of a row
  *   1         d     r                  key (32) ‖ token (4)
  *   2 to 4    e     s                  key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16)
  *
- * Each version appended fields, and zeros in them mean "not recorded". So the upgrade pads each row with
- * zeros.
+ * Later versions only append fields, in which zeros mean "not recorded", so the upgrade pads each
+ * row
+ * with zeros.
  */
 const RECORD_BYTES = 32;
 

@@ -3,13 +3,14 @@
  *
  * A stored record is never rewritten, and its digest is verified over the stored bytes before any
  * upgrade. Most versions only add optional keys, so an old record is also a valid current one. The
- * other files in this directory convert the rest. The exception is a version 1 submission, whose
- * batch jobs are handled separately in jobs/batch.
+ * other files in this directory convert the rest, except for version 1 of the record that `submit`
+ * writes, which jobs/batch handles.
  *
  * Three behaviours of old jobs cannot be converted, because the stored data depends on them. The
- * code checks for them at run time instead: the job's identity rule (identity-rule.ts), the `lone`
- * field of a view operation (runner/ledger/rules/ledger.ts), and items without a `stored` field
- * (host/inputs/files/file-inputs.ts).
+ * code checks for them at run time instead:
+ * - how the job distinguishes inputs with equal content (identity-rule.ts)
+ * - the `lone` field of the ledger's `view` operation (runner/ledger/rules/ledger.ts)
+ * - items without a `stored` field (host/inputs/files/file-inputs.ts)
  */
 
 /** For `name-v3`, returns `name-v3`, `name-v2` and `name-v1`. */

@@ -399,7 +399,8 @@ class ScriptAnalyzer {
       LIMITS.format,
       refusingValue(where, format.value.split(PLACEHOLDER_MARK), isOption),
     );
-    // The format may be an option, and zsh and ksh read the argument of %d as arithmetic.
+    // A format that comes from an expansion may turn out to be an option such as -v. Also, zsh and
+    // ksh evaluate the argument of %d as arithmetic.
     const isOpen = format.value.startsWith(EXPANDED) && all[count] === format;
     const hasNumber = builtins.isZshOrKsh(this.shell) && /%[^%a-z]*[^%sqb\d.-]/.test(format.value);
     if (isOpen) this.whole.flow.evaluate(format, LIMITS.subscript);

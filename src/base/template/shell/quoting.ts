@@ -32,7 +32,8 @@ export interface ShellContext {
 }
 
 /**
- * For each unquoted context, the text that needs quoting even though it has no special character.
+ * For each unquoted context, a pattern for text that needs quoting even though it has no special
+ * character.
  */
 const QUOTED_IF = {
   bare: /^$/,
@@ -89,7 +90,7 @@ export const LIMITS = {
   evaluatedLater: refusing('in text that is evaluated later', EXECUTES, quotedVariable),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
   group: refusing('in the parentheses of a pattern', EXECUTES),
-  // In such an element, bash 5.2 inserts an extra byte before U+0001.
+  // In an array element written as `[key]=value`, bash 5.2 inserts an extra byte before U+0001.
   keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
   subscript: refusing('in text that may reach arithmetic', EXECUTES_AS_NUMBER, numberFromProgram),

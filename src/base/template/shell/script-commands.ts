@@ -24,8 +24,8 @@ const SHELL_COMMANDS: ReadonlySet<string> = new Set([
 
 /**
  * Returns the definition of an exported Bash function. Bash stores it in the variable
- * `BASH_FUNC_NAME%%`, or `BASH_FUNC_NAME()` in Red Hat's builds of Bash 4. Functions exported by
- * the cluster's setup, such as Lmod's, are ignored because their text differs between hosts.
+ * `BASH_FUNC_NAME%%`, or `BASH_FUNC_NAME()` in Red Hat's builds of Bash 4. Names in SHELL_COMMANDS
+ * are ignored, because the text of functions such as Lmod's `module` differs between hosts.
  */
 export const exportedFunction = (name: string, environment: Environment): string | undefined =>
   SHELL_COMMANDS.has(name)

@@ -308,7 +308,8 @@ export abstract class WordScanner {
       }
     });
     this.expect('}');
-    // ${name:=…} is an assignment, and ${name@P} and zsh's ${(e)name} expand a value again.
+    // Model the side effects as assignments. ${name:=…} assigns to `name`. ${name@P} and zsh's
+    // ${(e)name} expand a value a second time, which is as dangerous as assigning it to PS1.
     const assigned = /@P$|^\(\w*e/.test(text) ? 'PS1' : /^(\w+)(?:\[.*?\])?:?=/.exec(text)?.[1];
     if (assigned !== undefined)
       this.commands.push(

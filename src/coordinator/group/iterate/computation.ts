@@ -86,7 +86,9 @@ const failureOf = (error: unknown): IterationFailure => {
   return { message, code: error.code, isConsequence: isConsequence(error) };
 };
 
-/** Whether only the client has the value. */
+/**
+ * Whether the state's value exists only in the client's memory, and has not been sent to the agent.
+ */
 const isHeld = ({ round, value }: State): boolean => round > 0 && value === undefined;
 
 export class Computation {
@@ -113,7 +115,7 @@ export class Computation {
     this.leader = new Leader(context, begun);
   }
 
-  /** Returns the last instruction. */
+  /** Runs the computation to its end, and returns the final instruction for the client. */
   async *run(): Dialogue<Instruction> {
     const { link, rosters } = this.context;
     const { directory, epoch } = link;
@@ -213,14 +215,18 @@ export class Computation {
   }
 
   /**
-   * Whether this member already has the stored final state, and can skip the meeting. A member that
-   * joins after that state was stored adopts it directly, and would never attend.
+   * Whether this member already has the stored final state, and can skip the meeting. The meeting
+   * might never complete, because a member that joins after the final state was stored adopts that
+   * state without attending.
    */
   private holdsLastState({ isAfterLast = false }: Setback): boolean {
     return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
   }
 
-  /** Ignores read errors. Rank 0 rereads the records after the meeting and reports any problems. */
+  /**
+   * The newest record of each computation stored for this `iterate` call. Read errors are ignored,
+   * because rank 0 rereads the records after the meeting and reports any problems.
+   */
   private records(): Iteration[] {
     const { directory, epoch } = this.context.link;
     return unlessFailing(() => readNewestRecords(directory, epoch, this.program.position)) ?? [];
@@ -281,7 +287,10 @@ export class Computation {
     }
   }
 
-  /** Runs rounds with these members. Returns null after the last one. */
+  /**
+   * Runs rounds with the members of `roster`. Returns null after the final round, or the reason for
+   * returning to the meeting.
+   */
   private async *compute(roster: Roster, damaged: readonly string[]): Dialogue<Setback | null> {
     const { rosters } = this.context;
     const rank = roster.ids.indexOf(rosters.ownId);
@@ -386,7 +395,10 @@ export class Computation {
     return yield instruction;
   }
 
-  /** Fails with the reason `view` unless the members are still those of `roster`. */
+  /**
+   * Exchanges a message with all members. Fails with reason `view` if the membership no longer
+   * matches `roster`.
+   */
   private async exchange(
     kind: string,
     payload: IterationMessage | null,

@@ -19,7 +19,9 @@ const PART_NAMES = {
 type Part = keyof typeof PART_NAMES;
 
 /**
- * The name prefix of those `firstParts` entries whose digests are stable across library upgrades.
+ * `caller.firstParts` lists named digests, mostly of the fields of the first state. A name with
+ * this prefix instead holds the digest of a whole part of the identity (see `PART_NAMES`), in a
+ * form that is stable across library upgrades.
  */
 export const STABLE_DIGEST_PREFIX = '=';
 
@@ -41,7 +43,10 @@ const hasSame = (part: Part, { program, caller }: Identity, other: Identity): bo
 export const differingParts = (own: Identity, other: Identity): Part[] =>
   (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
 
-/** For example "another first state and another version". Empty if `own` may continue `other`. */
+/**
+ * Describes how two identities differ, for example "another first state and another version". Empty
+ * if `own` may continue `other`.
+ */
 export const differenceOf = (own: Identity, other: Identity): string | null =>
   differingParts(own, other)
     .map((part) => `another ${PART_NAMES[part]}`)

@@ -19,7 +19,7 @@ export interface IterateCall extends Identity {
   /** Whether the program can keep a state in its own memory until the agent requests it. */
   readonly canHold: boolean;
   readonly storeIntervalMs: number;
-  /** Counts this member's calls of `iterate`. */
+  /** The ordinal number of this call among the member's calls of `iterate`, starting at 1. */
   readonly call: number;
 }
 
@@ -31,8 +31,9 @@ export class Leader {
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /**
-   * Whether a notice is pending for a stored final state. The result of `until` determines whether
-   * it reports a finished or a resumed computation.
+   * True if the stored state is marked as final and the user has not been notified yet. The notice
+   * waits for the result of `until`, which determines whether the computation is finished or
+   * resumes.
    */
   private isNoticeDue = false;
 

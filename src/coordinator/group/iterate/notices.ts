@@ -13,7 +13,10 @@ export const finishedNotice = (round: number): string =>
 export const resumedNotice = (round: number): string =>
   `the computation resumes from the stored state of round ${round}`;
 
-/** Undefined if the program has not described the fields of its first state. */
+/**
+ * The names and digests of the fields of the program's first state, or undefined if the program did
+ * not supply them.
+ */
 const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['firstParts'] => {
   const fields = caller?.firstParts?.filter(({ name }) => !name.startsWith(STABLE_DIGEST_PREFIX));
   return fields?.length === 0 && caller?.firstParts?.length !== 0 ? undefined : fields;

@@ -60,7 +60,10 @@ export class UsedValueCheck {
   readonly values: UsedValues;
   private readonly notify: (text: string) => void;
   private readonly mayStepDiffer: boolean;
-  /** The names that have already been reported. Each is reported only once. */
+  /**
+   * The names of the variables whose difference has already been reported. Each is reported only
+   * once.
+   */
   private readonly settled = new Set<string>();
 
   constructor(caller: Iteration['caller'], values: UsedValues, notify: (text: string) => void) {

@@ -1,4 +1,4 @@
-/** The calls that agents make for named locks. Each of them is safe to repeat. */
+/** The RPCs that agents use to implement named locks. Each of them is safe to repeat. */
 import type { LockCall } from '../../../base/records/generated/lock-call.ts';
 import { isLockReply, type LockReply } from '../../../base/records/generated/lock-reply.ts';
 import { HEARTBEAT_MS } from '../../../base/records/limits.ts';
@@ -17,8 +17,9 @@ export type LockCallOf<Type extends LockCall['type']> = Extract<LockCall, { type
 export type LockCallOutcome = LockReply | { readonly type: 'unsupported' };
 
 /**
- * Reports any failure as `again`, because a call that may have taken effect must be retried until
- * it is answered or the callee is gone. Never settles if this member shuts down first.
+ * Makes one lock RPC. A failure is returned as an `again` reply, because a call that may have taken
+ * effect must be retried until it is answered or the callee is gone. Never settles if this member
+ * shuts down first.
  */
 export const callLockProcedure = async (
   { link, rosters, clock }: GroupContext,

@@ -39,7 +39,10 @@ export class LockRequester {
   private readonly queued = new Set<NamedLockRequest>();
   /** The removals that root has not acknowledged, by serial number. */
   private readonly removals = new Map<number, Deferred>();
-  /** The grants in the reply to the last watch. */
+  /**
+   * The serial numbers of the requests granted in the last `watch` reply. The next `watch`
+   * acknowledges them.
+   */
   private lastGrants: number[] = [];
   private lastSerial = 0;
   private lastSequence = 0;

@@ -34,7 +34,7 @@ export type LifecycleStage =
   | 'finishing'
   | 'failing';
 
-/** Stop requests by increasing strength. A stronger request replaces a weaker one. */
+/** The stop requests, from weakest to strongest. A stronger request replaces a weaker one. */
 export const STOP_REQUESTS = ['none', 'leave', 'leave-now', 'drain', 'now'] as const;
 export type StopRequest = (typeof STOP_REQUESTS)[number];
 
@@ -116,7 +116,7 @@ export const initialState = (about: {
 
 const strengthOf = (stopRequest: StopRequest): number => STOP_REQUESTS.indexOf(stopRequest);
 
-/** The request if it stops the whole job, or null. */
+/** Returns the stop request if it applies to the whole job, and otherwise null. */
 export const stopOf = ({
   stopRequest,
 }: Pick<LifecycleState, 'stopRequest'>): 'drain' | 'now' | null =>

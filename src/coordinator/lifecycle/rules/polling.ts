@@ -15,7 +15,7 @@ export interface PollFacts {
   readonly hasIdleWorkers: boolean;
   /** The time since anything changed. */
   readonly waitedMs: number;
-  /** The lower bound that the size of the view imposes. */
+  /** The minimum polling interval, which grows with the number of members. */
   readonly floorMs: number;
   readonly largeView: { readonly rootSilentMs: number; readonly awaitsItems: boolean } | null;
 }
@@ -35,8 +35,9 @@ export const pollIntervalFor = ({ beatMs, pollMs }: MemberIntervals, facts: Poll
   const isRootSilent = largeView !== null && largeView.rootSilentMs > 2 * beatMs;
   const initialMs = isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS;
   const leastMs = Math.max(facts.floorMs, initialMs);
-  // Cap the interval while inputs are being added. The first items are announced through root, the
-  // shard's owner and root again, and the delays at each hop add up.
+  // Cap the interval while inputs are being added. The notification of the first items passes from
+  // root to the shard's owner and back to root before it reaches this master, and each hop adds a
+  // polling delay.
   const importMs = largeView?.awaitsItems === true ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity;
   const mostMs = Math.min(isRoot ? beatMs : pollMs, importMs);
   return nextPollMs(facts.waitedMs, { leastMs, mostMs });

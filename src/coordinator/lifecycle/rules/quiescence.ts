@@ -49,7 +49,10 @@ export interface RootStep {
   readonly freeze?: boolean;
 }
 
-/** One step of root. `newToken` is 32 fresh random bytes, used only if a ballot is opened. */
+/**
+ * Advances root's state machine. `newToken` is 32 fresh random bytes, used to identify the ballot
+ * if one is opened.
+ */
 export const stepRoot = (
   gate: RootGate,
   self: OwnState,
@@ -132,7 +135,7 @@ export interface PeerStep {
   readonly freeze?: boolean;
 }
 
-/** One step of a peer, given the ballot in root's register. */
+/** Advances a peer's state machine, given the ballot in root's register. */
 export const stepPeer = (gate: PeerGate, ballot: Ballot | null, self: OwnState): PeerStep => {
   if (ballot === null || gate.state === 'committed') return { gate };
   if (gate.state === 'prepared') return stepPrepared(gate, ballot, self);

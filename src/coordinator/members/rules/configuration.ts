@@ -85,6 +85,6 @@ export const qualificationDigest = (configuration: {
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
     '--renew': configuration.renewals,
-    // These are the values of a job without such options.
+    // The values that a job has if it sets no retry or memory options.
     'the options for retries and memory': [undefined, [], false, []],
   });

@@ -12,10 +12,10 @@
 export type Presence = 'unknown' | 'advancing' | 'silent' | 'ended';
 
 /**
- * Selects which of the candidates with higher precedence the observer should poll. An empty list
- * means that all of them are dead, so the observer is the gatherer. Each dead candidate allows one
- * more to be polled concurrently, so records left over from earlier runs are skipped in a
- * logarithmic number of steps.
+ * Selects the candidates to poll from `preceding`, those that take precedence over this master as
+ * the gatherer. An empty result means that all of them are dead, so this master is the gatherer.
+ * For each candidate found dead, one more is polled concurrently. Records left over from earlier
+ * runs are thus skipped in a logarithmic number of steps.
  */
 export const possibleGatherers = (
   preceding: readonly string[],
@@ -37,9 +37,10 @@ export const possibleGatherers = (
 };
 
 /**
- * The silent candidates that acknowledged a live candidate, directly or through a chain of other
- * silent ones. A candidate acknowledges only its own gatherer, so this chain is a replacement
- * gatherer's only evidence that the candidate is not left over from an earlier run [P-21].
+ * Finds the silent candidates that belong to this run, rather than being left over from an earlier
+ * one [P-21]. A candidate belongs if it acknowledged a live candidate, or another silent candidate
+ * that belongs. A replacement gatherer needs this indirect evidence, because candidates acknowledge
+ * only the gatherer that they were polling.
  */
 export const gatheredEarlier = (
   live: readonly string[],

@@ -13,7 +13,8 @@ export interface MemberIntervals {
 }
 
 /**
- * Fraction of the member TTL, so that a live master may miss several heartbeats before it is lost.
+ * The heartbeat interval as a fraction of the member TTL. A live master can thus miss several
+ * heartbeats before it is presumed dead.
  */
 const BEAT_SHARE = 1 / 8;
 export const BEAT_MS_MAX = 5_000;
@@ -42,7 +43,10 @@ export const pollMsForViewSize = (masters: number, rank: number | null): number 
   return rank === 0 ? masters / 2 : masters;
 };
 
-/** The heartbeat and liveness poll interval while a large view opens; 0 in a small one. */
+/**
+ * The interval for heartbeats and liveness polls while a large view is being formed and proved; 0
+ * in a small view.
+ */
 export const largeViewBeatMs = (masters: number, { pollMs }: MemberIntervals): number =>
   Math.min(pollMs, 8 * pollMsForViewSize(masters, null));
 

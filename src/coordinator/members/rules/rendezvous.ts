@@ -63,8 +63,8 @@ export type RendezvousDecision =
     };
 
 /**
- * In a large ranked run only rank 0 reads all candidates, which avoids a quadratic number of reads
- * [P-190].
+ * Whether this candidate polls only rank 0. In a large run with preassigned ranks, only rank 0
+ * reads all candidates, which avoids a quadratic number of reads [P-190].
  */
 export const followsRankZero = ({ rank, size, wants }: Roster): boolean =>
   wants === 'found' && rank !== null && rank !== 0 && size > MASTERS_INLINE_MAX;
@@ -272,7 +272,8 @@ export const decideRendezvous = (snapshot: RendezvousSnapshot): RendezvousDecisi
   if (self.rank !== null && self.rank !== 0)
     return { kind: 'wait', why: 'waiting for rank 0 to start' };
   const rosters = live.map(({ roster }) => roster);
-  // Without ranks, any master may propose, and incarnations give the order [P-25].
+  // Without preassigned ranks, any master may propose the view, and members are ordered by
+  // incarnation [P-25].
   const ordered =
     self.rank === null
       ? rosters.toSorted((a, b) => (a.incarnation < b.incarnation ? -1 : 1)).slice(0, self.size)

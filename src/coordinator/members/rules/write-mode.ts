@@ -44,7 +44,7 @@ interface ModeDelay {
    */
   readonly due: number;
   readonly dueSinceMs: number;
-  /** The proven delay of `due` so far. */
+  /** How long frame `due` is known to have been invisible so far. */
   readonly delayMs: number;
   /** The longest delay, and the sum of all completed delays. */
   readonly longestMs: number;

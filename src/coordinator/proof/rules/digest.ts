@@ -57,13 +57,14 @@ const f64 = (value: number): Buffer => {
 };
 
 /**
- * The identity of an epoch's cluster lock. It is the only digest that takes the epoch as 64 ASCII
- * characters. A malformed epoch yields a fixed identity, so that its master can still report it.
+ * The identity of the lock that a job's proofs test. It is the only digest that hashes the epoch as
+ * 64 hex characters rather than as raw bytes. A malformed epoch yields a fixed identity, so that
+ * the master can still report the error.
  */
 export const lockIdentity = (epoch: unknown): Hex256 =>
   sha256('symcc-cluster-lock-v1', ascii(isHex256(epoch) ? epoch : 'invalid-epoch'));
 
-/** The content of the cluster lock file. It is the same in every generation of the epoch. */
+/** The content of the proof's lock files. It is the same for every proof of a job. */
 export const lockRecord = (epoch: unknown): Uint8Array =>
   Buffer.from(`symcc-cross-host-lock-v1\n${lockIdentity(epoch)}\n`, 'ascii');
 

@@ -283,7 +283,8 @@ const failedFindings = (record: Evidence, topology: Topology): string[] => {
   if (record.transcript !== '') found.push('failed with a transcript');
   if (record.error === '') found.push('failed without an error');
   const reached = record.phases.length;
-  // A proof that failed in its first phase has no agreed topology to check the phases against.
+  // If a proof failed in its first phase, the masters never agreed on the members and their
+  // clients, so there is nothing to check the phases against.
   if (reached > 1) found.push(...phaseFindings(record, phases.slice(0, reached)));
   return found;
 };
@@ -307,7 +308,10 @@ export const verifyEvidence = (record: Evidence): string[] => {
   return [...found, ...kind(record, topology), ...timeFindings(record)];
 };
 
-/** A record's position in its epoch, which gives the order of creation. */
+/**
+ * Identifies a record within a job, by its view and the proof's number in that view (its
+ * generation). Keys sort in order of creation.
+ */
 export interface EvidenceKey {
   readonly view: number;
   readonly generation: bigint;

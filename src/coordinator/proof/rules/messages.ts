@@ -69,8 +69,8 @@ export const LOCK_FAILURES = {
   missing: 'cluster lock file was missing or empty between generations',
   granted: (holder: number): string => `${LOCK_TEXTS.grantedToPeer} (master ${holder})`,
   /**
-   * If the server grants a client only one lock at a time, a refusal does not prove that another
-   * client's lock excludes it [P-85].
+   * The master was refused a lock that nobody holds. The server may allow each client only one lock
+   * at a time, so the other refusals do not prove mutual exclusion [P-85].
    */
   second: 'was refused a free lock: the server refuses a client that has another lock',
   foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,

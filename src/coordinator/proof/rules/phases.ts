@@ -88,11 +88,13 @@ export interface ProofLock {
 }
 
 /**
- * Assigns the locks for one generation of the proof, in holder order. No master holds the file that
- * it created, and the assignment rotates with the generation [P-86]. This catches a client that
- * grants certain locks locally, such as those on files that it created, because it eventually has
- * to contend for them. With two clients, each file has only one possible holder. With many clients,
- * the holders take turns across renewals unless `isWhole` is set [P-87].
+ * Assigns the locks for one proof, in holder order. `generation` is the proof's number within the
+ * view.
+ *
+ * No master holds the file that it created, and the assignment rotates with the generation [P-86].
+ * This catches a client that grants certain locks locally, such as those on files that it created,
+ * because it eventually has to contend for them. With two clients, each file has only one possible
+ * holder. With many clients, the holders take turns across renewals unless `isWhole` is set [P-87].
  */
 export const locksOf = (
   representatives: readonly number[],
@@ -128,10 +130,12 @@ export const areHoldersOf = (
   });
 
 /**
- * Each master also takes an uncontended (free) lock, to show that it is not simply refused every
- * lock. Returns the masters whose free lock files this representative creates and keeps open: all
- * those on the preceding client. A file that is open on only one client might be locked without
- * asking the server [P-85].
+ * Returns the masters whose free lock files this representative creates and keeps open: all masters
+ * on the preceding client.
+ *
+ * A free lock is an uncontended lock that a master takes to show that it is not simply refused
+ * every lock. Its file must be open on a second client, or the lock might be granted without asking
+ * the server [P-85].
  */
 export const freeLockOwnersOf = (
   { members, representatives }: Topology,

@@ -35,7 +35,7 @@ export type ProbationDecision =
   | { readonly kind: 'undecided'; readonly why: string };
 
 export interface ProbationFacts {
-  /** The key is the rank within the probation. */
+  /** The host descriptions, keyed by `CANDIDATE` and `EXAMINER` (root). */
   readonly hosts: ReadonlyMap<number, HostFacts>;
   /** The number of clients among the members. */
   readonly clients: number;
@@ -83,13 +83,17 @@ const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean
   return mount !== undefined && optionThatKeepsLocal(mount, wish) !== null;
 };
 
-/** True if two mounts do not exclude each other, and nothing shows that the candidate's is at fault. */
+/**
+ * True if the lock was granted to both sides at once, and nothing shows that the candidate's mount,
+ * rather than root's, is at fault.
+ */
 export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): boolean =>
   facts.clients === 1 && failure.kind === 'granted-twice' && !isLocalByOption(facts, CANDIDATE);
 
 /**
- * Which of the two mounts to suspect if all members are on one client. Root keeps working in any case: if
- * every mount keeps its locks local, any successor would fail in the same way.
+ * Describes which of the two mounts is probably at fault when all members are on one client. Root
+ * keeps running even if its own mount is suspected: if every mount handles locks locally, any
+ * replacement would fail in the same way.
  */
 const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);

@@ -30,7 +30,7 @@ export type Visibility = NonNullable<Evidence['visibility']>;
 export type VisibilityMeasurement = Visibility['measurements'][number];
 
 export type VisibilityStep =
-  /** The writer creates its files and announces their name. */
+  /** The writer creates its files and announces their common base name. */
   | { readonly phase: string; readonly writer: number; readonly act: 'prepare' }
   /** Readers read the old contents, to fill their caches. */
   | { readonly phase: string; readonly writer: number; readonly act: 'prime' }
@@ -67,7 +67,7 @@ export const visibilityMessage = (
 /** The state of the test, which is equal on all masters. */
 export interface VisibilityProgress {
   readonly representatives: readonly number[];
-  /** The name of the current writer's files. */
+  /** The common base name of the current writer's files. */
   readonly name: string;
   /** The nonce of the current write; '' if the write failed. */
   readonly nonce: string;

@@ -1,10 +1,12 @@
 /**
- * Describes RPC storage files for `flockstep inspect`: a journal generation record (stored as
- * `life`), or a segment of a callee's journal or of a caller's outbox (its log of outstanding
- * calls). A segment is replayed with the same recovery code that a running master uses.
+ * Describes the RPC layer's storage files for `flockstep inspect`. There are three kinds:
+ * - a segment (one file) of a callee's journal, its log of sessions, replies and procedure state;
+ * - a segment of a caller's outbox, its log of outstanding calls;
+ * - a generation record (stored as `life`), created each time a process opens either log.
  *
- * Other segments are not read. The states of procedures are not shown, because computing them
- * requires reducer functions from the user's program.
+ * A segment is replayed on its own, with the same recovery code that a running master uses. The
+ * states of procedures are not shown, because computing them requires reducer functions from the
+ * user's program.
  */
 import { isCallOutboxSession } from '../../../base/records/generated/call-outbox-session.ts';
 import { recoverOutbox } from '../rules/requester/outbox.ts';

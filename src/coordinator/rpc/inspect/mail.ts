@@ -1,6 +1,7 @@
 /**
- * Describes RPC calls and replies for `flockstep inspect` (caller, callee, steps and outcome), and
- * checks their consistency.
+ * Describes RPC calls and replies for `flockstep inspect`, and checks their consistency. A
+ * description shows the caller, the callee, the call's steps (the operations that it consists of)
+ * and the outcome.
  *
  * Whether a call was executed is not shown, because only the callee's journal records that.
  */
@@ -50,7 +51,10 @@ const headerOf = (call: Call): StepSequence | null => {
   return isStepSequence(first.arguments) ? first.arguments : null;
 };
 
-/** Descriptions of the control steps. Other steps are shown by name alone. */
+/**
+ * Descriptions of the built-in steps that manage sessions. Other steps are shown without a
+ * description.
+ */
 const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
   sequence: 'header: session, slot and sequence number',
   'exchange-id': 'registers a client',
@@ -67,7 +71,9 @@ const stepFact = (step: CallStep, index: number): Fact => {
   );
 };
 
-/** Checks the file name in the mailbox against the envelope. */
+/**
+ * Checks that the message's file name matches the session, slot and sequence number in its content.
+ */
 const nameFindings = (context: InspectContext, address: SlotAddress | null): string[] => {
   const name = parseMailName(context.name.replace(/\.json$/, ''));
   if (name?.kind !== 'slot' || address === null) return [];
@@ -225,11 +231,14 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
 const ENTRIES_SHOWN = 16;
 
 interface Announcement extends Omit<MailAnnouncement, 'envelope'> {
-  /** The envelope; null if it is in a separate file. */
+  /** The message's JSON, or null if the message is in a separate file. */
   readonly text: string | null;
 }
 
-/** The messages announced by one entry of `Frame.calls`; null for a malformed entry. */
+/**
+ * Decodes one entry of `Frame.calls`, the list of RPC messages in a master's state file. A
+ * malformed entry yields `[null]`.
+ */
 const announcedBy = (
   each: unknown,
   frame: Pick<Frame, 'epoch' | 'rank'>,

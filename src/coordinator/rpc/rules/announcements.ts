@@ -38,8 +38,8 @@ export interface WaitingMail {
 export const ANNOUNCEMENTS_MAX = 4096;
 
 /**
- * The number of announcements that are sure to fit in CALL_ROOM_BYTES alongside root's list of
- * callers.
+ * The number of announcements at which a frame may be full. This many are sure to fit in
+ * `CALL_ROOM_BYTES`, alongside root's list of which members are calling which.
  */
 const CROWDED_ENTRIES = 80;
 
@@ -61,7 +61,7 @@ export const isCanonicalObject = (text: string): boolean => {
   return tryStringifyJson(value) === text;
 };
 
-/** Re-encodes an envelope that was parsed as part of a frame. */
+/** Re-encodes a message (an envelope) that was parsed as part of a frame. */
 export const envelopeText = (envelope: object): string => JSON.stringify(envelope);
 
 const readEnvelopes = new WeakMap<object, string>();
@@ -125,8 +125,8 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   // An inline envelope gets at most half the space, so that an answer's announcement fits beside the oldest
   // call.
   const inlineBytesMax = Math.floor(leftBytes / 2);
-  // Reserve enough space to announce every later message by file. Writing a file is faster than
-  // waiting for another message to be withdrawn.
+  // Reserve enough space for every later message to be announced as a reference to a file. Writing
+  // a file is faster than waiting for another message to be withdrawn.
   let laterBytes = mail.reduce((sum, each) => sum + entryBytes(each, NO_ENVELOPE_BYTES), 0);
   for (const each of byPriority(mail)) {
     const { peer, kind, name, envelope } = each;

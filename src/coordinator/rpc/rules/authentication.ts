@@ -1,11 +1,12 @@
 /**
  * Authenticates calls and replies, in the style of ONC RPC: a credential names the caller (the
- * principal), and a verifier signs the message. Also decides which principal may use which mailbox.
+ * principal), and a verifier signs the message. Also decides which principal may use which mailbox,
+ * that is, send calls under which endpoint name.
  *
  * With a cluster key, a process without the key can neither have a call executed nor forge a reply.
  * Verifiers are compared in constant time. Messages are not encrypted. There is no protection
- * against a holder of the key or, without a key, against anyone who can write to the directory. The
- * slot table protects against replayed calls.
+ * against a holder of the key or, without a key, against anyone who can write to the directory.
+ * Replayed calls are detected elsewhere, by the slot table.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';

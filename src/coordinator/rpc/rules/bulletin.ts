@@ -10,7 +10,7 @@ import { isVerified, NO_VERIFIER, signEnvelope } from './authentication.ts';
 
 const ENDPOINT = 'group';
 
-/** The body itself, or the digest of its file. */
+/** The bulletin's value or, if the value is stored in a separate file, that file's digest. */
 type Body = object | string;
 
 /**

@@ -13,7 +13,7 @@ import { isReplyBody, type ReplyBody } from '../../../base/records/generated/rep
 import { parseJson, tryStringifyJson } from '../../../base/strings/json.ts';
 
 export type { Call, Reply, ReplyBody };
-/** Envelopes without their digest, which sealing adds. */
+/** Calls and replies without their `digest` field, which is added when they are serialized. */
 export type UnsealedCall = Omit<Call, 'digest'>;
 export type UnsealedReply = Omit<Reply, 'digest'>;
 export type CallStep = Call['steps'][number];
@@ -54,9 +54,10 @@ export const sortedText = (value: unknown): string => {
 };
 
 /**
- * SHA-256 of the program, version, procedure, principal and all steps except `sequence` headers
- * [P-206]. A retry may therefore differ in xid, verifier, highest slot, acknowledged generation,
- * cacheThis and the order of keys.
+ * The work digest: a SHA-256 of the program, version, procedure, principal and all of the call's
+ * steps (operations) except the `sequence` header [P-206]. A retry may therefore differ in its
+ * transaction id (`xid`), its signature (`verifier`), the order of its keys, and the header's
+ * `highest`, `acknowledgedGeneration` and `cacheThis`.
  */
 export const workDigestOf = (
   { program, version, procedure, steps }: Pick<Call, 'program' | 'version' | 'procedure' | 'steps'>,

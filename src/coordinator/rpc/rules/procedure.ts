@@ -2,17 +2,19 @@
  * The types of RPC procedures. A procedure has a name, schemas for its arguments and result, and an
  * effect class, which determines the possible states after a crash (docs/reference/calls.md):
  *
- *   none     Only reads, so there is nothing to recover.
- *   journal  Changes the callee's state, in the same commit as the slot and the reply.
- *   marked   Has an external effect, stored with the request's mark (its unique id). The
- *            effect is committed, then applied. Recovery reapplies it if the mark is missing.
- *   outside  Has an external effect without a mark: durable intent, action, then commit. After
- *            a crash in between, it never reruns, and its caller gets `unknown`.
+ * - `none` only reads, so there is nothing to recover.
+ * - `journal` changes the callee's state, in the same commit that stores the reply.
+ * - `marked` has an external effect, which is stored with the request's mark (its unique id). The
+ *   effect is committed, then applied. Recovery reapplies it if the mark is missing.
+ * - `outside` has an external effect without a mark. The callee durably records its intent, runs
+ *   the procedure, and then commits. After a crash in between, the procedure never reruns, and its
+ *   caller gets `unknown`.
  */
 import type { SlotAddress } from './envelope.ts';
 
 /**
- * The unique id of one step of a request: session, slot, sequence id, step index and work digest.
+ * The unique id of one procedure invocation (a step) within a request. It consists of the session,
+ * slot, sequence id, step index and the digest of the request's content.
  */
 export type Mark = string;
 

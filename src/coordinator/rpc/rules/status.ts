@@ -1,9 +1,9 @@
 /**
- * The status codes of envelopes, numbered as in RFC 5531 and RFC 8881. Names omit the prefix
+ * The status codes in RPC replies, numbered as in RFC 5531 and RFC 8881. Names omit the prefix
  * NFS4ERR_.
  */
 
-/** The status of a step or a header. */
+/** The status of a request's session header, or of one of its steps (procedure calls). */
 export const STATUS = {
   OK: 0,
   PERM: 1,
@@ -60,12 +60,13 @@ export type AcceptStatus = (typeof ACCEPT)[keyof typeof ACCEPT];
 export const REJECT = { RPC_MISMATCH: 0, AUTH_ERROR: 1 } as const;
 
 /**
- * RFC 5531 auth_stat. The RFC leaves the mapping open; here it is fixed:
+ * RFC 5531 auth_stat. The RFC does not specify which failure gets which code, so flockstep defines
+ * that:
  *
  * - BADCRED: the credential is missing, malformed or longer than 400 bytes.
- * - REJECTEDCRED: its flavor is unknown.
- * - BADVERF: the verifier is wrong.
- * - TOOWEAK: the principal may not use this mailbox.
+ * - REJECTEDCRED: the credential's flavor is unknown.
+ * - BADVERF: the verifier (the call's signature) is wrong.
+ * - TOOWEAK: the authenticated caller may not use the mailbox through which the call arrived.
  */
 export const AUTH = { OK: 0, BADCRED: 1, REJECTEDCRED: 2, BADVERF: 3, TOOWEAK: 5 } as const;
 export type AuthStatus = (typeof AUTH)[keyof typeof AUTH];

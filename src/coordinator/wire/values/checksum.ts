@@ -1,6 +1,7 @@
 /**
- * Detects damage to the file of a large value. A transient file has a CRC-32, which is several times
- * cheaper than SHA-256. A stored state, or a value from a client that lacks CRC-32, has a SHA-256.
+ * Checksums for the files in which group members exchange large values. A temporary file has a
+ * CRC-32, which is several times cheaper than SHA-256. SHA-256 is used for a stored `iterate`
+ * state, and by client libraries that lack CRC-32.
  */
 import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';

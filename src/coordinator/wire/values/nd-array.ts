@@ -41,7 +41,10 @@ export type NumericArray =
 export const isElementType = (name: unknown): name is ElementType =>
   typeof name === 'string' && Object.hasOwn(ELEMENTS, name);
 
-/** Unlike `instanceof`, the tag also identifies the typed arrays of another realm. */
+/**
+ * Whether `array` is the typed array for this element type. Compares `Symbol.toStringTag`, because
+ * `instanceof` fails for arrays from another realm, such as a `vm` context.
+ */
 const holds = (array: ArrayBufferView, type: ElementType): boolean =>
   ArrayBuffer.isView(array) &&
   (array as NumericArray)[Symbol.toStringTag] === ELEMENTS[type][0].name;

@@ -97,9 +97,9 @@ class Walk {
   }
 
   /**
-   * The exact value goes into the mark's `number`. A reader that ignores that field gets the
-   * decimal digits or, for a huge integer, a placeholder that fails to convert instead of a wrong
-   * value.
+   * Stores the exact value, in hex, in the mark's `number` field. The JSON part is for readers that
+   * ignore that field: it holds the decimal digits or, for a huge integer, a text that makes such a
+   * reader fail instead of getting a wrong number.
    */
   private visitInteger(value: bigint): bigint | string {
     const digits = (value < 0n ? -value : value).toString(16);
@@ -164,7 +164,10 @@ const textWithIntegers = (json: unknown): string => {
   return `{${fields.map(([key, each]) => `${JSON.stringify(key)}:${textWithIntegers(each)}`).join()}}`;
 };
 
-/** `JSON.stringify` is faster, but cannot write a `bigint`. */
+/**
+ * Serializes the JSON part. Uses the faster `JSON.stringify` unless the value contains a `bigint`,
+ * which that function rejects.
+ */
 export const stringifyParts = ({ json, marks }: Parts): string =>
   marks.some(({ type }) => type === 'integer') ? textWithIntegers(json) : JSON.stringify(json);
 
@@ -239,7 +242,10 @@ const arrayOf = (mark: Mark, buffer: ArrayBuffer): unknown => {
   return isTyped && shape.length === 1 ? data : new NdArray(data, shape, dtype);
 };
 
-/** Defines the property instead of assigning it, because the key may be `__proto__`. */
+/**
+ * Sets the value at `path`, and returns the root. Defines the property instead of assigning it,
+ * because the key may be `__proto__`.
+ */
 const withValueAt = (root: unknown, path: Readonly<Path>, value: unknown): unknown => {
   const key = path.at(-1);
   if (key === undefined) return value;

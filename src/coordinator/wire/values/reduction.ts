@@ -55,8 +55,8 @@ export const reducerDigest = <T>(reducer: Reducer<T>): string =>
     .digest('hex');
 
 /**
- * Returns null if the reducer throws or uses an outer variable. It may have modified `values` by
- * then.
+ * Runs the reducer with access to the standard globals only. Returns null if it throws or uses an
+ * outer variable, in which case it may already have modified `values`.
  */
 export const reduceInIsolation = <T>(
   values: readonly T[],

@@ -26,7 +26,10 @@ interface WriteOptions {
   readonly withSha256?: boolean;
 }
 
-/** A value as a protocol line carries it. If `packed` is present, `json` is ignored. */
+/**
+ * A value as it appears in a JSON line. `packed` holds or refers to its binary encoding (pack.ts).
+ * If `packed` is present, `json` is ignored.
+ */
 export interface LineValue {
   readonly json: unknown;
   readonly packed?: Packed | undefined;
@@ -138,7 +141,10 @@ export class Transfer {
     return () => inline;
   }
 
-  /** Like `prepare`, for a field of a request that holds only objects. */
+  /**
+   * Like `prepare`, for a request field whose JSON must be an object. Any other value is sent in
+   * packed form.
+   */
   prepareObject(value: unknown): () => Promise<LineValue & { json: Record<string, unknown> }> {
     const outgoing = this.prepare(value);
     return async () => {

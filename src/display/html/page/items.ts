@@ -199,8 +199,8 @@ export class ItemTableView {
 
   /** Call this once the element is in the document. */
   fit(): void {
-    // The height depends on all items and not on the matches, so that searching does not move the
-    // page.
+    // Size the pane for the total number of items rather than the number of matches, so that the
+    // page layout does not shift while the user searches.
     this.pane.style.maxHeight = `${(this.data.items.names.length + 1) * ROW_PX + SCROLLBAR_PX}px`;
     this.draw();
     setTimeout(() => this.selection.searchIndex(), PREPARE_MS);

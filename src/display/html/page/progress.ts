@@ -25,7 +25,10 @@ const wholeNumbers = Array.from({ length: 30 }, (_, index) => {
 
 const fixed = (value: number): string => value.toFixed(1);
 
-/** The legend shows `last` while the pointer is outside the chart. */
+/**
+ * Defines one line of a chart. Its legend shows the value `last` while the pointer is outside the
+ * chart.
+ */
 export const series = (
   name: string,
   colour: string,
@@ -40,7 +43,7 @@ export const series = (
   value: (_: unknown, value: number | null) => text(value ?? last),
 });
 
-/** The options of a chart of counts, whose axis begins at 0. */
+/** The uPlot options for a chart of counts, with a y axis that starts at 0. */
 export const countOptions = (...lines: readonly uPlot.Series[]): TimeChart['options'] => ({
   series: [timeSeries, ...lines],
   scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },

@@ -114,7 +114,8 @@ export class TimeCharts {
       const { min: from, max: to } = plot.scales['x'] ?? {};
       if (from !== min || to !== max) plot.setScale('x', { min, max });
     }
-    // Each plot reports its new scale in a microtask of its own, so wait for those.
+    // uPlot calls each chart's `setScale` hook in a microtask, which re-enters this method. Keep
+    // ignoring those calls until they have all run.
     queueMicrotask(() => queueMicrotask(() => (this.isMoving = false)));
   }
 

@@ -55,7 +55,10 @@ interface Stretch {
   readonly at: (time: number) => number;
 }
 
-/** The fraction of each pixel that executions cover. Many commands are shorter than one pixel. */
+/**
+ * For each pixel of a lane, the fraction that is covered by executions of this kind. Fractions
+ * matter because many executions are narrower than a pixel.
+ */
 const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Stretch) => {
   const covered = new Float32Array(width);
   for (const span of spans) {
@@ -73,7 +76,8 @@ const coverage = (spans: readonly Span[], kind: Span['kind'], { width, at }: Str
 };
 
 /**
- * An image with one pixel row per lane, to be stretched. One rectangle per span would be too slow.
+ * Renders an image with one row of pixels per lane, which the caller stretches vertically. Drawing
+ * a rectangle for each execution would be too slow.
  */
 const renderLanes = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTMLCanvasElement => {
   const canvas = el('canvas', { width: stretch.width, height: lanes.length });
@@ -113,7 +117,7 @@ const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
   for (const { host, top, lane } of bands)
     for (const index of host.lanes.keys()) {
       const height = lane * ratio;
-      // Leave a gap between lanes if they are high enough.
+      // Leave a gap between lanes if they are tall enough.
       const shown = height > 4 * ratio ? height - ratio : height;
       const [x, y] = [bbox.left, bbox.top + top * ratio + index * height];
       context.drawImage(image, 0, row, image.width, 1, x, y, image.width, shown);

@@ -134,8 +134,8 @@ const namedSchema = (value: unknown): string | null => {
  */
 export const detectSchema = (bytes: Uint8Array): string | null => {
   const text = decodeFileText(bytes);
-  // A register has two lines, and the first may be damaged. The second starts at a page boundary,
-  // so it can be found regardless.
+  // A register (a master's state file) has two lines of equal length, and the first may be damaged.
+  // The position of the second follows from the file size, so it can be read regardless.
   const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
   const second =
     capacity > 0 ? SCHEMA_FIRST.exec(decodeFileText(bytes.subarray(capacity)))?.[1] : undefined;

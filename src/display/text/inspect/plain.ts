@@ -1,7 +1,7 @@
 /**
  * Defines how `inspect` describes files other than sealed (digest-protected) records. These include
- * the directory marker, a master's log and notes, lock files, and the payloads that masters
- * exchange.
+ * the file that marks a coordination directory, a master's command log and event log ("notes"),
+ * lock files, and the message payloads that masters exchange.
  */
 import { createHash } from 'node:crypto';
 import { contentDigest } from '../../../base/records/content.ts';

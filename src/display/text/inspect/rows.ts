@@ -13,7 +13,10 @@ import { readableVersions } from '../../../base/records/legacy/versions.ts';
 import { RECORD_BYTES_MAX } from '../../../base/records/limits.ts';
 import { RESULT_BYTES_MAX } from '../../../base/records/result.ts';
 
-/** Larger files are not read. The largest record is a result with many files. */
+/**
+ * The size limit for files that `inspect` reads. It equals the limit for the largest kind of
+ * record, a result with many files.
+ */
 export const INSPECT_BYTES_MAX = RESULT_BYTES_MAX;
 
 export interface InspectorRow {

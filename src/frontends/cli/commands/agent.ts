@@ -53,9 +53,9 @@ import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/out
  */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
-/** Added to the shutdown grace once the program is gone. */
+/** After the program disconnects, the agent has the shutdown grace plus this margin to exit. */
 const GONE_MARGIN_MS = 10_000;
-/** The longest wait for the last write of the log. */
+/** How long to wait at exit for pending writes to the log. */
 const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
 /**
@@ -128,9 +128,9 @@ class Program {
   }
 
   /**
-   * Distinguishes a program that has died from one that has only closed the agent's input. The
-   * agent's parent may be a wrapper that survives, so this also tests whether the output pipe still
-   * has a reader.
+   * Whether the program has died, as opposed to only closing the agent's input. Returns false
+   * shortly after a stop signal. The agent's parent may be a wrapper that survives, so this also
+   * tests whether the output pipe still has a reader.
    */
   async hasDied(): Promise<boolean> {
     await sleep(DYING_MS);

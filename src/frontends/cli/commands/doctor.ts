@@ -21,7 +21,8 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
   const examination = await examineDirectory({
     directory,
     peer,
-    // A hanging lock call must time out, and be reported, before the probing process is abandoned.
+    // Keep the timeout for lock calls below `silenceMs`, so that the probing process can report a
+    // hung call before it is itself abandoned as unresponsive.
     timeoutMs: Math.min(PROBE_TIMEOUT_MS_DEFAULT, silenceMs / 2),
     silenceMs,
     stop: stop.drain,

@@ -96,7 +96,7 @@ const minimizeOne = async (
   return { outcome, bytesBefore };
 };
 
-/** Resolves to the exit status. */
+/** Minimizes each bug's input in turn, and resolves to the exit status. */
 export const minimizeEach = async (bugs: readonly Bug[], options: Options): Promise<number> => {
   if (bugs.length === 0) return 0;
   const { output, limitMs, onMinimized } = options;

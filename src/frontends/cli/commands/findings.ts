@@ -42,7 +42,10 @@ const IDS_NAMED = 5;
 const holdsJob = (path: string): boolean =>
   unlessExpectedFailure(() => locateResults(path, {})) !== null;
 
-/** A single operand is an id if it looks like one, unless it is the directory of a job. */
+/**
+ * Splits the operands into the job's directory and a bug ID. A single operand is taken as a bug ID
+ * if it is hexadecimal and is not the directory of a job.
+ */
 const splitOperands = ({ operands }: Parsed): { directory?: string; id?: string } => {
   const [first, second] = operands;
   if (first === undefined) return {};

@@ -45,8 +45,9 @@ const irregularity = (status: Stats): string | null => {
 const BEGINNING_BYTES = 4096;
 
 /**
- * Returns the bytes, an inspection that needed only the size, or an error message. Follows symbolic
- * links, because the user typed the path.
+ * Returns the file's bytes, or an error message. If the file's size and first bytes already
+ * determine the result, returns that `Inspection` without reading the rest. Follows symbolic links,
+ * because the user typed the path.
  */
 const readFileAt = (path: string): Uint8Array | Inspection | string => {
   try {

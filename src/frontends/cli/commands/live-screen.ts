@@ -128,7 +128,10 @@ export class LiveScreen {
     this.drawn = [];
   }
 
-  /** Writes synchronously, ahead of any buffered output. */
+  /**
+   * Restores the terminal. The escape codes are written synchronously, ahead of any buffered
+   * output.
+   */
   private readonly leave = (): void => {
     if (!this.isOpen) return;
     this.isOpen = false;
@@ -152,8 +155,9 @@ export class LiveScreen {
   };
 
   /**
-   * Resets raw mode first, because the shell may have changed the terminal's mode while this
-   * process was stopped. After SIGSTOP, which cannot be caught, `suspend` has not run.
+   * Restores the screen after SIGCONT. Raw mode is switched off and on again, because the shell may
+   * have changed the terminal's mode while this process was stopped. `suspend` normally switches it
+   * off, but does not run for SIGSTOP, which cannot be caught.
    */
   private readonly resume = (): void => {
     process.stdin.setRawMode(false);

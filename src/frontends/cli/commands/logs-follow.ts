@@ -19,8 +19,8 @@ import { StatusFollower } from '../../../library/api/status/follower.ts';
 
 const POLL_MS = 500;
 /**
- * A search for an item may read the whole ledger, so the pause before the next search is this
- * multiple of its duration.
+ * A search for an item may read the whole ledger. To limit the load, the pause before the next
+ * search is extended by the last search's duration times this factor.
  */
 const SEARCH_PAUSE_FACTOR = 4;
 const SILENCE_MS = 10_000;
@@ -34,8 +34,9 @@ export interface FollowedItem {
 }
 
 /**
- * The `committing` phase counts as finished. Such an item already has its result, but may stay in
- * that phase until its master's next transaction.
+ * Whether the item is still waiting or running. An item in the `committing` phase counts as
+ * finished: it already has its result, but may stay in that phase until its master next writes to
+ * the ledger.
  */
 const isOpen = (state: ItemState | undefined): boolean =>
   state !== undefined && ['pending', 'leased'].includes(state.phase);
@@ -71,7 +72,10 @@ export class ItemFollower {
     this.job = new StatusFollower(dirs.dir);
   }
 
-  /** Repeats `search` while its answer may change. Null if there is nothing to follow. */
+  /**
+   * Finds the item to follow, repeating `search` while the masters may still add the item or queue
+   * it to run again. Returns null if there is nothing to follow.
+   */
   async find(search: (epoch: string) => Promise<string | undefined>): Promise<FollowedItem | null> {
     const { directory } = this.job;
     for (;;) {
@@ -125,8 +129,9 @@ export class ItemFollower {
     let startedMs: number | undefined;
     let hasStdout = false;
     for (;;) {
-      // Read the masters' status, then the ledger, then the logs. In this order, once one source
-      // shows that nothing more will happen, the data from the next is complete.
+      // Read the masters' status, then the ledger, then the logs. The order matters: if the status
+      // shows that the job has stopped, the ledger read after it is final, and if the ledger shows
+      // that the item has finished, the logs read after it are complete.
       await this.job.poll();
       const { status } = this.job;
       await ledger.advance();

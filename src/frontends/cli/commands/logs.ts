@@ -134,8 +134,8 @@ const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: End): string[] 
 };
 
 /**
- * Shows the lease token, because the log does not record the attempt number. The token may be
- * higher than that number.
+ * The heading above one attempt's output. It shows the lease token, because the log does not record
+ * the attempt number. The token may be higher than the attempt number.
  */
 const heading = ({ item, name, token, startedAt, host, isContinued }: Head): string => {
   const when = new Date(startedAt).toISOString().replace('T', ' ').slice(0, 19);
@@ -252,8 +252,9 @@ const findLastCompletion = async (
 };
 
 /**
- * Adds two facts that the log lacks: whether leftover processes were killed, and the cause of a
- * failure. The ledger has both for an item's last attempt, and the log index has the former.
+ * Annotates each `end` entry with two facts that the log lacks: whether leftover processes were
+ * killed, and whether the command ran out of memory. The ledger has both for an item's last
+ * attempt. The log index also records leftover processes.
  */
 async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const completions = new Map<string, CompletionRecord | undefined>();
@@ -343,7 +344,10 @@ const queryFailures = (job: Job): LogQuery => {
   };
 };
 
-/** Searches the results, which keep names that the ledger drops once an item is done. */
+/**
+ * Finds items by searching the results. This is needed because the ledger's state no longer holds
+ * an item's name once it is done.
+ */
 const findByResult = async (
   { output, directory }: Job,
   query: string,
@@ -360,7 +364,9 @@ const hasFailed = (known: Searchable & { phase?: string; status?: string }): boo
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const open = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
-  // An item of an earlier run must not hide the current one of the same name.
+  // Use the ledger's matches only if they are all in the current selection. Otherwise, an item from
+  // an earlier run could hide a done item with the same name, which only a search of the results
+  // finds.
   const isPlain =
     job.output === null ||
     (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));

@@ -63,7 +63,10 @@ const messageReader = (output: string): ((result: ItemResult) => string) => {
   };
 };
 
-/** Without a coordination directory, the report contains only the results. */
+/**
+ * Collects the data for the report. Without a coordination directory, only the results are
+ * available.
+ */
 const readFacts = async (options: ListOptions): Promise<Facts> => {
   const history = new AttemptHistory();
   const { job, queued, list } = await openResults(options);
@@ -141,7 +144,10 @@ const targetOf = (typed: string, mayReplace: boolean): string => {
   );
 };
 
-/** The error names the user's path instead of the temporary file beside it. */
+/**
+ * Builds the error for a failed write. It names the path that the user typed, rather than the
+ * temporary file that was being written.
+ */
 const unwritable = (typed: string, cause: unknown): FlockstepError => {
   const { code, message } = storeError('write the report to', `${typed} (-o)`, cause);
   return new FlockstepError(code === 'E_NO_SPACE' ? code : 'E_DIRECTORY', message, { cause });

@@ -1,9 +1,10 @@
 /**
- * Chooses the columns of `results` among the built-in ones (display/text/result-columns.ts), the
- * parameters and the fields.
+ * Selects the columns that `results` prints. There are three kinds: built-in columns
+ * (display/text/result-columns.ts), the items' parameters, and the fields of a JSON object in a
+ * command's last line of output.
  *
- * Guarantee: all columns have different headings, and `--columns` finds each by its heading. It also
- * accepts `(name)` for a built-in column, `{name}` for a parameter and `.name` for a field.
+ * Guarantee: all columns have different headings, and `--columns` finds each by its heading. It
+ * also accepts `(name)` for a built-in column, `{name}` for a parameter and `.name` for a field.
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 import type { Result } from '../../../base/records/result.ts';

@@ -67,7 +67,10 @@ function* withOutput(rows: Iterable<ItemResult>): Generator<ItemResult> {
 const loggedBytesOf = (row: ItemResult): number =>
   ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
 
-/** A row with long output counts as several, because all of it is checked before any is printed. */
+/**
+ * A row's weight in a read-ahead batch. Rows with long output weigh more, because all output in a
+ * batch is verified before any of it is printed.
+ */
 const weightOf = ({ stdoutBytes, stderrBytes }: ItemResult): number =>
   1 + ((stdoutBytes ?? 0) + (stderrBytes ?? 0)) / LONG_OUTPUT_BYTES;
 
@@ -140,7 +143,10 @@ class StoredOutputs {
     return { item: row.item, name: row.name, stdout, stderr };
   }
 
-  /** Reports any output that was skipped. Resolves to false if standard output was affected. */
+  /**
+   * Reports any output that was skipped. Resolves to false if a result was lost or unreadable.
+   * Standard error that is missing from the logs only causes a warning.
+   */
   async conclude(): Promise<boolean> {
     const { losses, unread, unlogged } = this;
     if (unlogged > 0) printWarning(`stderr is incomplete for ${plural(unlogged, 'item')}`);

@@ -21,9 +21,12 @@ const CHARACTERS_AT_ONCE = 64 * 1024;
 
 interface Table<Row> {
   readonly rows: Iterable<Row>;
-  /** Rows that have non-ASCII text if any row does, so that CSV need not scan them all. */
+  /**
+   * A subset of the rows that is guaranteed to contain non-ASCII text if any row does. CSV output
+   * scans it, instead of all rows, to decide whether a byte order mark is needed.
+   */
   readonly samples?: Iterable<Row>;
-  /** Fetches what the columns will read for these rows. */
+  /** Prefetches the stored records that the columns need for these rows. */
   readonly prefetch?: (rows: readonly Row[]) => Promise<void>;
 }
 

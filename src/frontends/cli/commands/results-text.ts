@@ -79,8 +79,9 @@ const NEEDS_QUOTES = /^ |[",\r\n\ufeff]| $/;
 const quoted = (text: string): string => `"${text.replaceAll('"', '""')}"`;
 
 /**
- * Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte order mark only if there
- * is non-ASCII text, because other programs read the mark as part of the first heading.
+ * Formats rows as CSV. Prefixes formula-like cells with an apostrophe, unless `isRaw`. Adds a byte
+ * order mark only if there is non-ASCII text, because programs other than spreadsheets may read the
+ * mark as part of the first heading.
  */
 export const csvFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],

@@ -47,8 +47,8 @@ interface Chosen {
 }
 
 /**
- * Filters the rows according to the flags. A name that several files share is normally replaced
- * with each file's full origin; `keepsNames` disables this.
+ * Filters the rows according to the flags. If several input files have the same name, each is
+ * normally shown with its input directory; `keepsNames` disables this.
  */
 const choose = (listing: ResultListing, values: FlagValues, keepsNames = false): Chosen => {
   const { failed = false, done = false, all = false, current = false } = values;
@@ -83,8 +83,9 @@ const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
 };
 
 /**
- * Reports two kinds of result that the comparison with current files (the plan) does not cover:
- * those awaiting a rerun, and lost results of a job whose ledger is gone.
+ * Reports results that are awaiting a rerun, and lost results of a job whose ledger is gone.
+ * Neither kind is covered by the job's plan, which compares the stored results with the current
+ * files.
  */
 const reportUnplanned = async (
   chosen: Chosen,
@@ -166,7 +167,10 @@ const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   return why === null;
 };
 
-/** `shown` is null unless `--all` requested the waiting items. */
+/**
+ * Reports how many items of a queued job are waiting. `shown` holds the listed rows if `--all` was
+ * given, and is null otherwise.
+ */
 const reportQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<void> => {
   const { pending } = await queued.counts();
   const listed = shown && countOf(shown, ({ status, current }) => status === 'waiting' && current);
@@ -282,8 +286,8 @@ export const results = async (parsed: Parsed): Promise<number> => {
   };
   const columns = selectColumns(found.samples, request);
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
-  // The samples are not representative for columns that are read from the full records, so use all
-  // rows then.
+  // Omit the samples if any column is read from the full result records. The samples are not
+  // representative of such a column, so all rows must be scanned.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);

@@ -24,7 +24,7 @@ export interface Following {
   readonly failed: (exitCode: number, words: string) => void;
 }
 
-/** Returns a function that stops the child. */
+/** Starts a child process that polls the job's status. Returns a function that stops the child. */
 export const followJob = (dir: string, { heard, failed }: Following): (() => void) => {
   const child = start(['status', '--follow', '--json', '--dir', dir]);
   let isWanted = true;

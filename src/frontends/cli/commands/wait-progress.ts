@@ -29,7 +29,8 @@ const lineOf = (status: Status): { readonly facts: string; readonly text: string
   const { allocations, epoch, state } = status;
   const nodes = allocations === undefined ? [] : [`nodes: ${allocationsText(allocations)}`];
   const { items, pending, leased } = withinSelection(status.items);
-  // Before the new masters have listed their inputs, a finished job still has its old counts.
+  // Hide the counts while they would mislead: until the new masters have listed their inputs, a
+  // resubmitted job still has the counts of its previous run.
   const isOpening = status.incomplete === true && items === pending + leased;
   const hasCounts = epoch !== null && (state === 'running' ? !isOpening : pending + leased > 0);
   const counts = hasCounts

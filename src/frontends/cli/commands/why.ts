@@ -48,7 +48,10 @@ type ChildMessage =
   | { readonly kind: 'answer'; readonly record: Why }
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
-/** `doing` is called with a description before each step that reads files. */
+/**
+ * Reads the job and builds the record of `why`. Before each step that reads files, `doing` is
+ * called with a description of the step.
+ */
 const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<Why> => {
   doing('looking for the job');
   const dirs = jobDirsOf(parsed);

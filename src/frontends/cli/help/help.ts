@@ -53,7 +53,7 @@ export const usageLineOf = (command: CommandSpec): string =>
 export const flagHelp = ({ help, alias }: FlagSpec): string =>
   alias === undefined ? help : `${help}; also spelled --${alias}`;
 
-/** Two columns; the second one is wrapped. */
+/** Lays out pairs of texts in two columns, wrapping the second column. */
 const rows = (pairs: readonly (readonly [string, string])[], width: number): string[] => {
   const column = Math.max(0, ...pairs.map(([left]) => left.length)) + 2;
   return pairs.flatMap(([left, right]) =>
@@ -79,7 +79,7 @@ const basicRows = (command: CommandSpec): (readonly [string, string])[] =>
 
 const EXAMPLES_SHOWN = 3;
 
-/** Only examples that fit on one line. */
+/** The examples for short help, omitting any that do not fit on one line. */
 const shortExamples = ({ examples }: CommandSpec, width: number): string[] =>
   examples
     .map(({ line }) => `  ${line}`)
@@ -223,7 +223,7 @@ export const fullOverview = (width = COLUMNS): string =>
     '',
   ].join('\n');
 
-/** `columns` is the width of the terminal, if there is one. */
+/** Returns the requested help text. `columns` is the width of the terminal, if there is one. */
 export const helpFor = (
   { command, isWhole, subject }: HelpRequest,
   columns: number | undefined,

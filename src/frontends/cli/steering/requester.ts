@@ -22,7 +22,10 @@ import { noteStoredRequest, printNotice, printRecord } from '../../terminal/outp
 const NOTICE_MS = 10_000;
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 
-/** Throws E_DIRECTORY unless `dir` is a coordination directory. */
+/**
+ * If this process runs as the `root` user, switches to the job's owner, so that the owner can use
+ * the files that it creates. Throws E_DIRECTORY unless `dir` is a coordination directory.
+ */
 const becomeOwnerOfJob = ({ dir }: JobDirs): void =>
   becomeOwnerOf(openCoordinationForReading(dir).hostPath(layout.marker));
 
@@ -55,7 +58,7 @@ const withinAnswerTimeout = async <T>(
   }
 };
 
-/** Resolves to the exit status. */
+/** Opens the job, sends the request and prints its outcome. Resolves to the exit status. */
 export const steer = async (
   parsed: Parsed,
   dirs: JobDirs,

@@ -26,8 +26,8 @@ import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 /** The lowest throughput expected of a working file system: 1 MiB/s. */
 export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
 /**
- * A call is examined only after this fraction of the deadline or the outage threshold, whichever is
- * shorter, so that normal operation has no overhead.
+ * The I/O load is measured only once a call has run for this fraction of the deadline or of
+ * `OUTAGE_MS_MIN`, whichever is shorter. Normal operation therefore has no overhead.
  */
 const SLOW_SHARE = 1 / 4;
 

@@ -88,7 +88,7 @@ export interface LockProcessCall {
 export interface LockProcessOptions {
   /** The coordination directory on this host. */
   readonly root: string;
-  /** The timeout of each call, from when the lock process begins it. */
+  /** The timeout of each call, counted from when the lock process starts executing it. */
   readonly callTimeoutMs: number;
   /** Reports a call that is slow but has not yet timed out. */
   readonly onLate?: (what: string) => void;
@@ -251,7 +251,7 @@ export class LockHelper {
       outages.report(this, null);
       this.#sinceMs = performance.now();
       if (answer.kind === 'value') call?.resolve(answer.value, this);
-      // An error without a call is the reason why the process could not start.
+      // An error that arrives with no call in flight reports a startup failure.
       else if (call === undefined) this.giveUp(`could not be started: ${answer.error.message}`);
       else call.reject(fromWireError(answer.error));
     }

@@ -39,8 +39,8 @@ import { LOCK_KINDS, type LockKind } from '../../../base/records/lock-kinds.ts';
  */
 const SERVING_MAX = 4;
 /**
- * This limit includes killed processes that have not exited, so that a hung mount cannot accumulate
- * them.
+ * The maximum total number of processes. It includes killed processes that have not exited, so that
+ * they cannot accumulate on a hung mount.
  */
 const PROCESSES_MAX = 8;
 const MOVES_MAX = 4;
@@ -193,7 +193,10 @@ export class LockProcess implements LockPort {
     this.#serving = [];
   }
 
-  /** Assigns an `open` or `anchor` call to a process that is not known to be stalled. */
+  /**
+   * Assigns a call that opens a file (`open`) or directory (`anchor`) to a process that is not
+   * known to be stalled.
+   */
   readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
     if (this.#isClosed) return fail('the lock port is closed');

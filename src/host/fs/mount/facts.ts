@@ -43,7 +43,10 @@ export const measureLinkCount = (path: string): number | null => {
   }
 };
 
-/** A time with six different decimals. Reading it back shows how many the file system keeps. */
+/**
+ * A timestamp with six decimal places. Reading it back shows how many of them the file system
+ * stores.
+ */
 const FINE_TIME_S = 1_000_000_001.123456;
 const STEPS_NS: readonly number[] = [2e9, 1e9, 1e6];
 /** Node sets times in microseconds, so a finer resolution cannot be detected. */

@@ -37,8 +37,9 @@ const SAMPLES = 16;
 const POLL_TO_READ_RATIO = 0.5;
 const POLL_MIN_MS_MAX = 5;
 /**
- * The members on one client share its cache, but each makes its own direct reads. With more of them,
- * those would transfer more than one read of the whole register.
+ * Direct reads, which bypass the cache to fetch part of a register, are used only with at most this
+ * many members on this client. Each member makes its own direct reads, so with more members it is
+ * cheaper to read the whole register once into their shared cache.
  */
 const DIRECT_READERS_MAX = 4;
 

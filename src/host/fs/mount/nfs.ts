@@ -1,9 +1,13 @@
-/** What an NFS mount allows registers to do in a single request [P-340, P-341]. */
+/**
+ * Determines whether an NFS mount lets a master's state file (its register) be read or written in a
+ * single server request [P-340, P-341].
+ */
 import type { MountFacts } from './mount.ts';
 
 /**
- * Older NFSv4 clients may answer an open from their state if the file is open already (`can_open_cached`
- * in Linux). A descriptor that is kept open would then hide writes from the host's other readers.
+ * The minimum kernel version for direct (O_DIRECT) reads on NFSv4, which hold a descriptor open. If
+ * a file is already open, older clients may complete another open without contacting the server
+ * (`can_open_cached` in Linux). Other readers on the host would then miss new writes.
  */
 const NFS4_KERNEL_MAJOR_MIN = 5;
 
@@ -11,6 +15,6 @@ export const supportsDirectReads = ({ type }: MountFacts, kernelRelease: string)
   type === 'nfs' ||
   (type === 'nfs4' && Number.parseInt(kernelRelease, 10) >= NFS4_KERNEL_MAJOR_MIN);
 
-/** The most bytes that the client sends in one WRITE, or 0 if the mount is not NFS. */
+/** The maximum size of one NFS WRITE request (`wsize`), or 0 if the mount is not NFS. */
 export const writeRequestBytesOf = ({ type, options }: MountFacts): number =>
   /^nfs4?$/.test(type) ? Number(/(?:^|,)wsize=(\d+)/.exec(options)?.[1] ?? 0) : 0;

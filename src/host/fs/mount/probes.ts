@@ -89,9 +89,9 @@ export interface ProbeContext {
   /** Another process, which tries the lock while it is held and after its release. */
   readonly witness: LockWitness;
   readonly timeoutMs: number;
-  /** How long a released lock may still be refused. Default: `timeoutMs`. */
+  /** How long attempts to take a lock may still fail after its release. Default: `timeoutMs`. */
   readonly releaseTimeoutMs?: number;
-  /** The witness's kind of lock. Default: flock. */
+  /** The lock type that the witness uses. Default: flock. */
   readonly kind?: LockKind;
 }
 

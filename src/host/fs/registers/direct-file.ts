@@ -1,6 +1,7 @@
 /**
- * Reads parts of a file on NFS with O_DIRECT. The client sends each read to the server as one READ,
- * whatever it has cached or been delegated, and requires no alignment (`nfs_file_direct_read` in Linux).
+ * Reads parts of a file on NFS with O_DIRECT. The client sends each read to the server as a single
+ * READ request, even if it has cached the data or holds a delegation. Unlike on local disks, no
+ * alignment is required (`nfs_file_direct_read` in Linux).
  */
 import { constants, openSync, read, readSync } from 'node:fs';
 import { promisify } from 'node:util';
@@ -54,7 +55,8 @@ export class RealDirectFile implements DirectFile {
 
   close(): void {
     this.isClosed = true;
-    // Closing the descriptor during a read would let another file reuse its number.
+    // Defer the close while a read is pending. Otherwise the descriptor number could be reused, and
+    // the read would go to another file.
     if (!this.isReadingInPool) this.releaseIfClosed();
   }
 

@@ -1,19 +1,19 @@
 /**
- * The file of a register: two lines of fixed capacity, which one writer rewrites in place through a
- * descriptor that it keeps open.
+ * Writes a register, the small file in which a master publishes its state. It holds two fixed-size
+ * lines, which the master rewrites in place through a descriptor that it keeps open. Both lines are
+ * allocated at creation, so a full file system cannot stop the master's heartbeats.
  *
- * A write replaces line `sequence % 2` and leaves the other line alone. If another client may read
- * the file, each write also changes its length, because an NFSv3 reader misses a write that keeps
- * both timestamp and length. Both lines are allocated at creation, so a full file system cannot
- * silence a live master.
+ * A write replaces line `sequence % 2` and leaves the other intact. If another client may read the
+ * file, each write also changes the file's length, by resizing a tail of zero bytes after the
+ * lines. An NFSv3 reader would miss a write that changed neither the timestamp nor the length.
  *
- * Truncating costs a request of its own. During a burst on NFS, a write instead runs to the new end of
- * the file, repeating the bytes in between, so that one request stores the frame and the length [P-341].
+ * Setting the length with ftruncate costs an extra request. During a burst of writes on NFS, each
+ * write instead covers everything from its line to the new end of the file, so that one request
+ * updates both the line and the length [P-341].
  *
- * A reader may see half a line, and verifies the digest. A register need not survive a crash of the
- * host, because it ends with its process.
- *
- * After a failure, the next write reopens the file by name, because a stale handle never recovers.
+ * A reader may see a half-written line, and detects that by the line's digest. A register need not
+ * survive a host crash, because it matters only while its master runs. After a failure, the next
+ * write reopens the file by name, because a stale handle never recovers.
  */
 import { closeSync, constants, fsync, fsyncSync, ftruncate, ftruncateSync } from 'node:fs';
 import { invariant } from '../../../base/errors/assert.ts';
@@ -33,7 +33,7 @@ const REGISTER_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
 interface RegisterFileOptions {
   readonly capacity: number;
   readonly syncMode: () => SyncMode;
-  /** The most bytes that reach the server in one request, if known. */
+  /** The maximum size of a single write request to the server, if known. */
   readonly writeRequestBytes?: number;
 }
 
@@ -59,14 +59,18 @@ class RegisterFile implements RegisterWriter {
   /** For each line, whether the file holds only padding after the line's first page. */
   readonly #isShort = [false, false];
   readonly #padding: Buffer;
-  /** Both lines and the longest tail. Null if writes must not extend the file. */
+  /**
+   * An in-memory copy of both lines and the longest possible tail, for `writeToEnd`. Null if that
+   * optimization is disabled.
+   */
   private image: Buffer | null = null;
   /** The file's length on the server, or null if that is uncertain. */
   private syncedLength: number | null = null;
 
   constructor(path: string, options: RegisterFileOptions, descriptor: number) {
     const { capacity, syncMode, writeRequestBytes = 0 } = options;
-    // Of several requests, the one that changes the length could overtake the frame.
+    // Enable `writeToEnd` only if the whole file fits in one request. If a write were split, the
+    // new length could reach the server before the new line.
     if (2 * capacity + REGISTER_TAIL_MODULUS <= writeRequestBytes)
       this.image = Buffer.concat([blankLines(capacity), Buffer.alloc(REGISTER_TAIL_MODULUS)]);
     this.#path = path;
@@ -111,7 +115,11 @@ class RegisterFile implements RegisterWriter {
     }
   }
 
-  /** Stores a short line and a greater length in one write. Returns false if it has not done so. */
+  /**
+   * Stores a line and extends the file in a single write. This requires that the line's content
+   * fits in one page and that the length increases. Returns false if the caller must do an ordinary
+   * write instead.
+   */
   private writeToEnd(descriptor: number, line: Uint8Array, slot: number): boolean {
     const { image, syncedLength } = this;
     if (image === null || syncedLength === null || this.#length <= syncedLength) return false;
@@ -121,7 +129,8 @@ class RegisterFile implements RegisterWriter {
       writeAllAt(descriptor, image.subarray(offset, this.#length), offset);
       fsyncSync(descriptor);
     } catch (error) {
-      // A written tail needs a new block, so a full file system may still accept an ordinary write.
+      // Fall back to ordinary writes. Writing the tail allocates a block, unlike ftruncate, so they
+      // may still succeed on a full file system.
       ignoreFailure(error);
       this.image = null;
       this.#hasFailed = true;
@@ -138,8 +147,8 @@ class RegisterFile implements RegisterWriter {
   }
 
   /**
-   * The part of the line that must be written. A heartbeat fits in one page, whatever the line's
-   * capacity.
+   * Returns the part of the line that must be written: only its first page if the rest is padding
+   * both before and after, as for a plain heartbeat.
    */
   #partToWrite(line: Uint8Array, slot: number): Uint8Array {
     const wasShort = this.#isShort[slot] === true;

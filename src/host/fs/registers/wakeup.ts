@@ -53,8 +53,8 @@ export class DirectoryWakeup implements Wakeup {
    */
   #isNudged = false;
   /**
-   * The watcher saw a change that no waiter received, so the next wait that listens to it returns
-   * at once.
+   * True if the watcher reported a change while no waiter was listening. The next wait that does
+   * not ignore the watcher then returns immediately.
    */
   #hasChanged = false;
   #otherWakeups = 0;

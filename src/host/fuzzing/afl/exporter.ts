@@ -26,7 +26,10 @@ import { explorerName, namesIn } from './names.ts';
 const BYTES_MAX = 1024 * 1024;
 /** `afl-fuzz` sorts names as text, so a seventh digit would break the order. */
 const ENTRIES_MAX = 1_000_000;
-/** The highest novelty `rank` to export: inputs that reach a new edge or a new hit count bucket. */
+/**
+ * Only inputs up to this novelty `rank` (lower is more novel) are exported: those that reach a new
+ * edge or a new hit count bucket.
+ */
 const NEW_RANK_MAX = 1;
 /**
  * The number of export rounds to wait for a file. A file written by another host may be invisible

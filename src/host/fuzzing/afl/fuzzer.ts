@@ -91,7 +91,7 @@ const argumentsOf = (spec: FuzzerSpec, resumes: boolean, harness: Harness): stri
 
 /**
  * Returns the sanitizer options. Leak checks at exit are disabled in persistent mode, where one
- * process runs many inputs and the last would be blamed for all their leaks.
+ * process runs many inputs and the last input would be blamed for the leaks of all of them.
  */
 const sanitizersFor = ({ isPersistent }: Harness): Record<string, string> => {
   const variables = sanitizerVariables(process.env, 'measure');

@@ -98,10 +98,11 @@ export class Fuzzers {
     await this.#keep(0);
     const seat = this.#seat;
     this.#seat = null;
-    // Do not mark the seat as free while a lost master's fuzzers may still be running, because the
-    // next holder must wait for them too.
+    // If this master took the seat from a lost master whose fuzzers may still be running, do not
+    // mark it as free: the next holder must also wait for those fuzzers to be killed.
     if (seat === null || this.#view === null || this.#context.clock.now() < seat.usableAtMs) return;
-    // A failure is harmless: the next holder merely waits as it would after a lost master.
+    // A failure is harmless: the next holder assumes that this master was lost, and waits before
+    // using the seat.
     await this.#seats.free(seat, this.#view).catch(ignoreFailure);
   }
 

@@ -1,15 +1,16 @@
 /**
- * Imports the queue entries, crashes and hangs of all instances in an AFL++ sync directory, by
- * offering them to the exploration.
+ * Imports the queue entries, crashes and hangs of all instances in an AFL++ sync directory. Each
+ * file is offered to the exploration, which measures it and decides whether to keep it.
  *
- * A directory is listed only if its timestamp has changed. A file is offered once its size and
- * timestamp are the same in two consecutive rounds, because `afl-fuzz` writes in place.
+ * A directory is normally listed only if its timestamp has changed. Because `afl-fuzz` writes in
+ * place, a file is offered only once its size and timestamp are the same in two consecutive import
+ * rounds.
  *
- * The keys of offered files are appended to a list, so that a later importer does not read them
- * again. Remembering a position in each queue would not work, because `afl-fuzz` renumbers its
- * queue when it resumes. Each coverage build has its own list. Crashes share one list across
- * builds; otherwise a crash that a later build fixed would be imported again and reported as not
- * reproducible.
+ * Each offered file's key, a hash of its instance, kind and original name, is appended to a list on
+ * disk, so that a later importer does not read the file again. Remembering a position in each queue
+ * would not work, because `afl-fuzz` renumbers its queue when it resumes. Each coverage build has
+ * its own list. Crashes share one list across builds; otherwise a crash that a later build fixed
+ * would be imported again and reported as not reproducible.
  */
 import { hash } from 'node:crypto';
 import { appendFile, readFile, stat } from 'node:fs/promises';
@@ -35,8 +36,8 @@ const FILES_AT_ONCE = { crashes: 256, queue: 256, hangs: 4 };
  */
 const SETTLED_MS = 3_000;
 /**
- * Every directory is relisted at this interval regardless, for file systems that do not update
- * directory timestamps.
+ * A directory is listed again at this interval even if it appears unchanged, because some file
+ * systems do not update directory timestamps.
  */
 const RELIST_MS = 300_000;
 /**
@@ -210,8 +211,8 @@ export class Importer {
     for (const [key, file] of this.#waiting) {
       if (file.kind !== kind) continue;
       const stamp = await stampOf(`${this.#sync}/${file.name}`);
-      // A missing file was renamed or is being trimmed. Either changes its directory, so a later
-      // scan finds it again.
+      // If the file is missing, `afl-fuzz` has renamed it or is replacing it with a trimmed
+      // version. Both update the directory's timestamp, so a later scan finds the file again.
       if (stamp === '') this.#waiting.delete(key);
       else if (stamp === file.stamp && !stamp.startsWith('empty')) keys.push(key);
       file.stamp = stamp;

@@ -1,10 +1,12 @@
 /**
- * Prepares the directory of an instance so that `afl-fuzz` erases nothing when it starts there.
+ * Prepares the directory of an `afl-fuzz` instance so that starting the fuzzer there erases
+ * nothing.
  *
- * AFL_AUTORESUME is not enough. It resumes only if `fuzzer_stats` exists, which is first written after
- * all seeds have run, and otherwise deletes the queue. `-i -` always resumes: it renames `queue` to
- * `_resume`, links each entry into a new `queue`, and then deletes `_resume`. If it finds both, it
- * deletes `queue`, even if it was killed while deleting `_resume`.
+ * AFL_AUTORESUME is not enough: it deletes the queue unless `fuzzer_stats` exists, and that file is
+ * first written after all seeds have run. With `-i -`, the fuzzer always resumes: it renames
+ * `queue` to `_resume`, links each entry into a new `queue`, and then deletes `_resume`. However,
+ * if both directories exist at startup, it deletes `queue`. That would lose entries if the previous
+ * fuzzer was killed partway through deleting `_resume`, so this file finishes that deletion first.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { readFile, rm, stat } from 'node:fs/promises';

@@ -4,8 +4,9 @@
  * queues even on different hosts. The directory lock of `afl-fuzz` cannot be used for this, because
  * on NFS it is local to one host.
  *
- * A seat is claimed by exclusively creating the file `SEAT.N`, and the highest N is in effect. The
- * file contains `INCARNATION VIEW held`, where the incarnation is the master's random ID, or
+ * A seat is claimed or freed by exclusively creating the file `SEAT.N` with the next sequence
+ * number N. The file with the highest N gives the seat's current state. It contains
+ * `INCARNATION VIEW held`, where the incarnation is the master's random ID, or
  * `INCARNATION VIEW free` once that master's fuzzers have exited.
  *
  * Guarantee: no two members of a view hold the same seat.

@@ -21,8 +21,8 @@ interface RunContext {
 const FROM_STDIN = 'unset SYMCC_INPUT_FILE; exec "$@" <"$FLOCKSTEP_INPUT"';
 
 /**
- * Whether SYMCC_NO_SYMBOLIC_INPUT is enabled in the environment, where users often leave it after
- * building with SymCC. The pattern lists the values that SymCC treats as false.
+ * Whether SYMCC_NO_SYMBOLIC_INPUT is enabled in the environment. Users often forget to unset it
+ * after building with SymCC. The pattern lists the values that SymCC treats as false.
  */
 const inheritsNoSymbolicInput = (): boolean =>
   !/^(?:|0|off|no)$/i.test(process.env['SYMCC_NO_SYMBOLIC_INPUT'] ?? '');
@@ -54,7 +54,8 @@ export const configureEngine = (assignment: Assignment, context: RunContext): As
   const { argv, environment } = assignment;
   const { engine, readsStdin, executorMemoryBytes: memoryBytes } = context.explore;
   const input = environment['FLOCKSTEP_INPUT'] ?? '';
-  // The slice drops the path that is appended to a command without a placeholder.
+  // If the command has no placeholder, flockstep has appended the input's path to it. The slice
+  // removes that path, since the input arrives on standard input.
   const words = readsStdin
     ? ['/bin/sh', '-c', FROM_STDIN, STDIN_SHELL, ...argv.slice(0, context.words)]
     : argv;

@@ -61,8 +61,8 @@ const read = async (program: string): Promise<Harness> => {
   const marks = await marksIn(program).catch(onFailure(new Set<string>()));
   const seeksLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
   const chosen = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
-  // In cargo-afl's persistent mode a panic aborts, so no extra run is needed to check the exit
-  // status.
+  // In cargo-afl's persistent mode, a panic aborts the process. It is then detected by its signal,
+  // so there is no need to rerun inputs to check their exit status.
   const exitsOnPanic = marks.has(MARKS.unwinds) && !marks.has(MARKS.persistent);
   const impliedStatus = exitsOnPanic && Number.isNaN(chosen) ? PANIC_STATUS : null;
   return {
@@ -100,14 +100,15 @@ export const impliedVariables = ({ impliedStatus }: Harness): Record<string, str
   impliedStatus === null ? {} : { AFL_CRASH_EXITCODE: `${impliedStatus}` };
 
 /**
- * True for an argument such as -1000, which, as the driver's only argument, sets the number of
- * inputs per process.
+ * True for an argument such as -1000. If AFL++'s libFuzzer driver gets no other argument, this one
+ * sets the number of inputs per process.
  */
 const isLoopCount = (word: string): boolean => /^-\d+$/.test(word);
 
 /**
- * Returns the driver's arguments for running outside AFL++. It then treats them as input files, but
- * crashes if the first is an option.
+ * Returns the arguments for running AFL++'s libFuzzer driver on its own, outside an AFL++ tool. The
+ * driver then treats its arguments as input files, and crashes if the first one is an option, so in
+ * that case the input goes first.
  */
 export const standaloneDriverWords = (words: readonly string[]): string[] => {
   const own = words.filter((word) => ![AFL_INPUT, STDIN_PATH, '-'].includes(word));

@@ -135,8 +135,8 @@ export class LocalChildren implements ChildrenPort {
       chmodSync(target, statSync(target).mode | 0o600);
     } catch (error) {
       const errno = errnoOf(error);
-      // An input list may name a directory. It needs no protective copy, because it cannot be one
-      // of the job's stored files.
+      // The item may be a directory, which is passed on without copying. The copy only serves to
+      // protect the job's stored files from the executor, and those are never directories.
       if (errno === 'EISDIR') return {};
       if (errno === 'ENOENT' || errno === 'EACCES')
         return { refusal: `not run: ${printable(path)} cannot be read (${errno})` };

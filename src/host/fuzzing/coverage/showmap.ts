@@ -39,8 +39,8 @@ const START_MS = 60_000;
 /** The time between TERM and KILL. */
 const STOP_MS = 2_000;
 /**
- * The time limit of the trial run in `#endsByItself`. A slower program falls back to `#oneByOne`,
- * which gives the same results.
+ * The time limit of the trial run in `#endsByItself`. If the trial times out, inputs are measured
+ * by `#oneByOne`, which is slower but gives the same results.
  */
 const TRIAL_MS = 1_000;
 /**
@@ -61,13 +61,15 @@ const EXEC = '[ -z "$TARGET_PRELOAD" ] || export LD_PRELOAD="$TARGET_PRELOAD"; e
  */
 const REDIRECTED = ['/bin/sh', '-c', `${EXEC} <"$0" >/dev/null`];
 /**
- * A wrapper that disables persistent mode. `afl-showmap` searches the shell for the persistent-mode
- * marker instead of the target, and so forks for each input.
+ * A wrapper that disables persistent mode. `afl-showmap` looks for the persistent-mode marker in
+ * the executable that it starts. With this wrapper that is the shell, which has no marker, so each
+ * input gets a new process.
  */
 const FORKED = ['/bin/sh', '-c', EXEC, 'sh'];
 /**
- * Like `FORKED`, for a deferred fork server. The shell sets the variable, because `afl-showmap`
- * pauses for 2 s if it sees this variable or AFL_DEFER_FORKSRV.
+ * Like `FORKED`, for a target with a deferred fork server. __AFL_DEFER_FORKSRV is set inside the
+ * wrapper, because `afl-showmap` pauses for 2 s if its own environment contains that variable or
+ * AFL_DEFER_FORKSRV.
  */
 const FORKED_LATE = ['/bin/sh', '-c', `export __AFL_DEFER_FORKSRV=1; ${EXEC}`, 'sh'];
 /**
@@ -168,7 +170,7 @@ interface Launch {
 
 type Measured = Map<number, Measurement> | Unmeasured;
 
-/** Calls on one instance must not overlap. */
+/** Runs `afl-showmap` for one coverage build. Calls on one instance must not overlap. */
 export class Showmap {
   readonly #build: CoverageBuild;
   readonly #directory: string;
@@ -373,7 +375,8 @@ export class Showmap {
     };
     const common = ['-r', '-t', `${hangMs}`, '-H', launch.current];
     const child = new Child(SHOWMAP, [...common, ...words, '--', ...launch.argv], {
-      // Use a separate process group, so that it can finish after Ctrl-C, as commands do.
+      // Use a separate process group, so that Ctrl-C does not interrupt the measurement. The user's
+      // commands are protected in the same way.
       detached: true,
       stdio: ['ignore', pipe.hold(), 'ignore'],
       cwd: targetDirectory(this.#directory),

@@ -1,6 +1,7 @@
 /**
- * Warns, once per problem, about a target whose coverage cannot be measured reliably. The checks
- * rerun a few files from batches 1, 2, 4, 8 and so on, so their amortized cost approaches zero.
+ * Warns, once per problem, about a target whose coverage cannot be measured reliably. Inputs are
+ * measured in batches, and the checks rerun a few files from batches 1, 2, 4, 8 and so on, so their
+ * amortized cost approaches zero.
  */
 import { extname } from 'node:path';
 import type { MeasuredFile } from '../../../base/ports/children.ts';

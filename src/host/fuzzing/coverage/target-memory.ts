@@ -77,8 +77,9 @@ export class TargetMemory {
   }
 
   /**
-   * True if memory grew fast enough that an apparent hang may really be running out of memory. Only
-   * half the time limit is assumed, because the last sample is taken before the limit expires.
+   * True if memory grew so fast that an apparent hang might have reached the memory limit, given
+   * more time. The threshold is the growth required in half the time limit, because the last memory
+   * sample is taken some time before the execution is killed.
    */
   get hasGrown(): boolean {
     return this.#hangMs < GROWTH_MS_MAX && this.#peakBytes >= this.#growthIn(this.#hangMs / 2);

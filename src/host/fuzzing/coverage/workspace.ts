@@ -108,7 +108,7 @@ export class Workspace {
     this.#sanitized = coverage && new BatchExaminer(coverage, `${directory}/sanitized`, mark);
   }
 
-  /** Call `clear` before the next batch. */
+  /** Measures one batch of files. Call `clear` before measuring the next. */
   async measure(sources: readonly Source[], isKnown: IsKnown): Promise<Batch | Unmeasured> {
     this.#isTidy = false;
     // Recreate the directory for each batch, because a cleaner of old temporary files may have
@@ -183,7 +183,10 @@ export class Workspace {
     return skipped;
   }
 
-  /** A hang counts only if it happens twice, because a busy host may delay any input. */
+  /**
+   * Measures the files that the batch mode of `afl-showmap` accepts. A hang counts only if it
+   * happens twice, because a busy host may delay any input.
+   */
   async #runBatch(showmap: Showmap): Promise<Unmeasured | null> {
     const files = this.#files;
     const numbers = [...files.keys()].filter((number) => fitsBatch(files[number]?.bytes ?? 0));

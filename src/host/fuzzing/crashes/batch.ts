@@ -61,8 +61,9 @@ const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>):
   [...edges].every((edge) => group.anyEdges.has(edge));
 
 /**
- * Sets `examination` on each crashing file. Also sets `finding` on a `suspected` file that crashes
- * here although it did not when it was measured.
+ * Sets `examination` on each crashing file. A `suspected` file is one that has crashed before, for
+ * example under a fuzzer. If it did not crash when it was measured but does now, its `finding` is
+ * set too.
  */
 export const examineBatch = async (
   files: readonly MeasuredFile[],
@@ -81,8 +82,9 @@ export const examineBatch = async (
       continue;
     }
     const { examined, isInDoubt } = await examiner.examine(file.path, file.variables);
-    // The file has already exceeded the memory limit twice. If this run finds no crash, or only a
-    // leak, it may have missed a brief peak, so the out-of-memory diagnosis stands.
+    // The target exceeded the memory limit twice while this file was measured. If the rerun finds
+    // no crash, or only a leak, the memory monitor may have missed a brief peak, so keep the
+    // out-of-memory diagnosis.
     if (file.examination === OUT_OF_MEMORY && (examined?.diagnosis.type ?? LEAK) === LEAK) continue;
     if (file.isStored === true && isInDoubt) {
       Object.assign(file, { examination: 'unexamined' });
@@ -125,7 +127,7 @@ export class BatchExaminer {
     this.#newExaminer = () => new CrashExaminer(build, directory, this.#processes, onRefusal);
   }
 
-  /** Call `clear` before the next batch. */
+  /** Diagnoses the crashing files. Returns null on success. Call `clear` before the next batch. */
   async examine(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     if (!files.some(needsExamining)) return null;
     return (this.#running = this.#run('a crash could not be run again', async (examiner) => {

@@ -72,7 +72,8 @@ const causeWith = (type: string, frames: CrashFrame[], isCheck: boolean): CrashC
 
 const causeAt = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
   const frames = type === OVERFLOW ? cycleFrames(stack) : topFrames(stack);
-  // The callers of a function with a smashed stack may be overwritten.
+  // After stack smashing, use only the top frame, because the return addresses of its callers may
+  // have been overwritten.
   return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
 };
 

@@ -62,10 +62,11 @@ const atEach = (location: string, ...actions: string[]): string[] => [
 ];
 
 /**
- * Prints the stack at each throw, to find the origin of the fatal exception. A rethrow (`throw;`)
- * does not call __cxa_throw, so libstdc++'s probes are used to identify the exception object
- * (eh_throw.cc). The fatal exception is the last to be rethrown (vterminate.cc). Without probes,
- * the last throw is used.
+ * gdb commands that print the stack at each C++ throw, to find where the fatal exception
+ * originated. A rethrow (`throw;`) does not call __cxa_throw, so it is matched to the original
+ * throw by the exception object's address, which libstdc++'s SystemTap probes provide
+ * (eh_throw.cc). The terminate handler rethrows the fatal exception (vterminate.cc), so the last
+ * rethrow identifies it. If the probes are unavailable, the last throw is used.
  */
 const PRINT_EACH_THROW = [
   ...['throw', 'rethrow'].flatMap((probe) =>

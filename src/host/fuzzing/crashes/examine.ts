@@ -70,7 +70,10 @@ export const reportText = ({ messages, report }: Omit<CrashEvidence, 'ending'>):
     .join('');
 };
 
-/** Calls on one instance must not overlap. */
+/**
+ * Reruns inputs with the sanitizer and coverage builds to diagnose their crashes. Calls on one
+ * instance must not overlap.
+ */
 export class CrashExaminer {
   readonly #build: CoverageBuild;
   readonly #directory: string;

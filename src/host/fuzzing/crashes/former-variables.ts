@@ -19,7 +19,10 @@ const NAMED_FILE = /(?<=[\s,:=])(?:suppressions|include)=(?:"([^"]*)"|'([^']*)'|
 
 const nameOf = (variable: string): string => variable.slice(0, variable.indexOf('='));
 
-/** `former` holds the variables under which the input originally crashed, if they are known. */
+/**
+ * Returns `build` with its environment variables replaced by `former`, the variables under which
+ * the input originally crashed. Returns it unchanged if those are unknown.
+ */
 export const withFormerVariables = (
   build: CoverageBuild,
   former: readonly string[] | undefined,

@@ -88,7 +88,10 @@ const scan = (path: Buffer): Set<Trait> => {
   });
 };
 
-/** Scans an executable for its traits. Returns an empty set if it does not exist on this host. */
+/**
+ * Scans an executable for its traits: the runtimes that it contains, and whether gcc's optimizer
+ * may have merged calls. Returns an empty set if the file does not exist on this host.
+ */
 const traitsOf = (program: string): ReadonlySet<Trait> =>
   unlessFailing(() => {
     const found = statSync(bytesOfText(program), { bigint: true });

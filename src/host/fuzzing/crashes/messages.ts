@@ -37,8 +37,8 @@ const threadOf = (panic = ''): string => panic.slice(0, panic.indexOf(' panicked
 
 /**
  * Finds the panic that caused the crash. Only the first thread to panic is considered, because the
- * others usually fail as a result. Its last primary panic is used, because it may have caught the
- * earlier ones.
+ * others usually fail as a result. Of that thread's panics, the last one that does not match
+ * `CONSEQUENCE` is used, because the program may have caught the earlier ones.
  */
 export const parsePanic = (
   messages: string,

@@ -173,9 +173,9 @@ class Minimizer {
 }
 
 /**
- * Explains why the bug could not be reproduced. If all runs agree, the message lists both possible
- * causes, because a rebuild cannot be distinguished from a crash that depends on the host or on
- * chance.
+ * Explains why the bug could not be reproduced. If all runs had the same outcome, either the target
+ * was rebuilt or the crash depends on the host or on chance. These causes cannot be distinguished,
+ * so the message mentions both.
  */
 const reasonOf = (runs: readonly (CrashCause | null)[]): string => {
   const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : bugTitleOf(run))))];

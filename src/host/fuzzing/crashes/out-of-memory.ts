@@ -29,8 +29,9 @@ export const limitMemory = (
 ): (() => boolean) => {
   if (limitBytes === undefined) return () => false;
   let isAbove = false;
-  // The baseline for measuring growth. It is sampled after the signal is sent, because until then
-  // the program keeps growing while this process waits for a CPU.
+  // The baseline for measuring growth: the first memory sample after the signal was sent. The
+  // sample before it may be too low, because this process can be descheduled between sampling and
+  // signalling, while the program keeps growing.
   let firstBytes: number | null = null;
   const stop = watchMemory({
     limitBytes,

@@ -34,7 +34,9 @@ export class Processes {
     this.#environment = outerMark === undefined ? own : markedEnvironment(own, outerMark);
   }
 
-  /** Throws if `stop` was called, so that a process that it killed is not mistaken for a crash. */
+  /**
+   * Throws if `stop` was called, so that a process killed by `stop` is not mistaken for a crash.
+   */
   throwIfStopped(): void {
     if (this.#isStopped) throw new Error('it was stopped');
   }

@@ -44,9 +44,10 @@ const probe = async (build: CoverageBuild, directory: string): Promise<string | 
 };
 
 /**
- * Adds a sanitizer build to `coverage`. If it has no arguments of its own, it gets those of
- * `coverageLine`, the original command line of the coverage build. `coverage.argv` may differ,
- * because for a libFuzzer harness it includes a file argument even with --stdin. Throws E_USAGE.
+ * Adds a sanitizer build to `coverage`. If the user gave it no arguments, it gets those of
+ * `coverageLine`, the coverage build's original command line. `coverage.argv` is not always
+ * suitable for this, because for a libFuzzer harness it includes a file argument even with --stdin.
+ * Throws E_USAGE.
  */
 export const withSanitizerBuild = async (
   coverage: CoverageBuild,

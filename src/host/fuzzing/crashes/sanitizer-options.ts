@@ -69,9 +69,10 @@ const sharedOptions = (typed: string, purpose: Purpose): Required<Options> => {
 };
 
 /**
- * Returns the variables to add to `environment`. For both purposes, an error that a sanitizer
- * detects ends the program with SIGABRT. For `report`, the sanitizer also intercepts fatal signals,
- * and prints a symbolized report to stderr before it aborts.
+ * Returns the sanitizer variables to add to `environment`. `purpose` is 'measure' when collecting
+ * coverage, and 'report' when diagnosing a crash. In both cases, an error that a sanitizer detects
+ * ends the program with SIGABRT. For 'report', the sanitizer also intercepts fatal signals, and
+ * prints a symbolized report to stderr before it aborts.
  */
 export const sanitizerVariables = (
   environment: Environment,

@@ -215,8 +215,9 @@ export const isSameSourceFile = (ofFrame: string | undefined, ofMessage: string)
   ofFrame !== undefined && basename(ofFrame) === basename(ofMessage);
 
 /**
- * Returns the frames from a failed check's location outwards, since those above it only report the
- * error. If inlining has removed the location's frame, one is synthesized.
+ * Returns the frame at a failed check's location, followed by its callers. Frames nearer the top of
+ * the stack are dropped, since they only report the error. If inlining has removed the location's
+ * frame, one is synthesized.
  */
 const fromLocation = (
   frames: readonly CrashFrame[],
@@ -258,9 +259,10 @@ export const checkFrames = (stack: Stack, location: SourceLocation | undefined):
 const CYCLE_TURNS_MIN = 4;
 
 /**
- * Returns the frames that identify a stack overflow: the functions of the recursion cycle, sorted
- * by name, because the stack may run out in any of them. If there are too many, those in every
- * iteration come first. Without recursion, returns the function whose frame is too large.
+ * Returns the frames that identify a stack overflow: the functions of the recursion cycle. They are
+ * sorted by name, so that the result does not depend on which of them ran out of stack. If there
+ * are more than FRAMES_MAX, functions that appear in every iteration are preferred. Without
+ * recursion, returns the innermost function, whose frame is presumably too large.
  */
 export const cycleFrames = (stack: Stack): CrashFrame[] => {
   const calls = new Map<string, CrashFrame[]>();

@@ -158,7 +158,8 @@ export class TargetRunner {
       // The CPU limit ends an infinite loop even if the master has been killed.
       `ulimit -t ${Math.ceil((2 * limitMs * availableParallelism()) / 1000)} 2>/dev/null`,
       `cd ${shellWord(targetDirectory(directory, this.#source))} || exit 127`,
-      // Clear inherited settings, which may not have been set when the crash was found.
+      // Unset the inherited variables that affect crashes, so that only the values recorded for
+      // this build or crash apply.
       `unset ${[...AFFECTS_CRASHES].filter((name) => name !== 'LD_LIBRARY_PATH').join(' ')}`,
       `export ${assignments(variables).join(' ')}`,
       `exec </dev/null >/dev/null ${commandLine(this.invocation, input)}`,

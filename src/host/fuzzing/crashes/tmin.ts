@@ -1,8 +1,8 @@
 /**
  * Runs `afl-tmin` on the coverage build. The tool accepts any smaller input that crashes, or in
- * exact mode any that crashes with the same edges. If the original does not crash that build, it
- * preserves the edges instead. The result is therefore only a proposal, which may trigger a
- * different bug or none.
+ * exact mode any that crashes with the same edges. If the original input does not crash the
+ * coverage build, the tool looks for a smaller input with the same edges instead. The result is
+ * therefore only a proposal, which may trigger a different bug or none.
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
@@ -17,12 +17,12 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 export const TMIN = 'afl-tmin';
 
-/** afl-tmin refuses a lower limit. */
+/** The lowest timeout (-t) that afl-tmin accepts. */
 const HANG_MS_MIN = 10;
 const SAW_CRASH = 'Program exits with a signal';
 /**
- * Changes directory first, because the target may write to its working directory, as does afl-tmin
- * without -f.
+ * The shell script that starts afl-tmin. It first changes to a private directory, because the
+ * target may write to its working directory, and so does afl-tmin if -f is not given.
  */
 const START = 'ulimit -c 0; unset AFL_TMIN_EXACT; cd "$0" && exec env "$@"';
 

@@ -9,7 +9,7 @@ import type { ListedInput } from './directories.ts';
 
 type Named = Pick<ListedInput, 'name'>;
 
-/** FNV-1a. A collision only hides one name from a warning. */
+/** Hashes a name with FNV-1a. A collision is harmless: it only omits one file from the warning. */
 const hashOf = ({ name }: Named): number => {
   let hash = 0x811c9dc5;
   for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x01000193);

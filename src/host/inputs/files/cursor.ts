@@ -6,11 +6,11 @@
  * late. A new file is reported once it has settled: two polls at least `settleMs` apart have seen
  * the same size and times (its fingerprint). This makes it unlikely that a half-written file is
  * used. A file that changes later is reported again (rechecks.ts). A subdirectory that cannot be
- * listed is reported once, as 'closed'.
+ * listed is reported once, as an entry of kind 'closed'.
  *
  * In an AFL++ instance (a directory with `fuzzer_stats` or `fuzzer_setup`), only `queue` is
- * scanned. Its names carry ascending numbers (`id:000123,…`), so one number replaces the set of
- * seen names.
+ * scanned. Its entries are numbered in ascending order (`id:000123,…`), so it is enough to remember
+ * the highest number seen instead of every name.
  */
 import type { BigIntStats } from 'node:fs';
 import { basename } from 'node:path';

@@ -22,7 +22,10 @@ export type DirectorySource = Extract<InputSource, { kind: 'directory' }>;
 
 export interface ListedInput {
   readonly name: string;
-  /** The path on this host. It is given as bytes if the name had to be escaped. */
+  /**
+   * The path on this host. It is a Buffer if `name` had to be escaped, usually because the file
+   * name is not valid UTF-8.
+   */
   readonly path: string | Buffer;
   readonly kind: WalkEntry['kind'];
   readonly errno?: string;
@@ -60,8 +63,8 @@ export const outsideOwnDirectories = (
   const own = new Set([directory, output].map(identityOf));
   const outputIdentity = identityOf(output);
   own.delete(null);
-  // Match the result subdirectories by name: a stat before they exist would make the client cache
-  // them as missing.
+  // Recognize the result subdirectories by name rather than by inode. They may not exist yet when
+  // the filter is created, and a stat at that point would make an NFS client cache them as missing.
   const isPart = (path: string): boolean =>
     OUTPUT_PARTS.has(basename(path)) && identityOf(dirname(path)) === outputIdentity;
   return (path) => !own.has(identityOf(path)) && !isPart(path);
@@ -144,7 +147,8 @@ export const stillListed = async (inputs: readonly ListedInput[]): Promise<Liste
     const parent = dirname(path);
     const listing = listings.get(parent) ?? namesIn(parent);
     listings.set(parent, listing);
-    // An escaped name cannot be compared with the listing, so the caller just tries it again.
+    // A name that had to be escaped, usually because it is not valid UTF-8, cannot be compared with
+    // the listing. Treat it as still present, so that the caller tries to read it again.
     if (typeof input.path !== 'string' || (await listing).has(basename(path))) still.push(input);
   }
   return still;

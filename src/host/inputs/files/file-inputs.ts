@@ -190,19 +190,20 @@ export class Inputs {
     const paths = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
     const found = await this.openAmong(item, name, paths);
     if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
-    // Only one master reads a list, so the others have not recorded where its files are on their
-    // hosts.
+    // Also try the paths at which an input list would place the file. Masters that have not read
+    // the list have no record of where its files are on their own hosts.
     const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
-    // A missing file may exist only on other hosts (`isOfOthers`), but not if it came from a list:
-    // listed files that other hosts may not see are copied, so a missing one is a failure.
+    // If the file came from an input directory, it may exist on other hosts only, which
+    // `isOfOthers` signals. This does not apply to input lists: a listed file that other hosts may
+    // be unable to see is copied into the job, so a missing one is a real failure.
     return 'path' in listed
       ? listed
       : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
   }
 
   /**
-   * Searches `paths` and then `elsewhere` for a file with the item's content. Different content
-   * counts as a changed input only at one of `paths`.
+   * Searches `paths` and then `elsewhere` for a file with the item's content. A file with different
+   * content is reported as a changed input if it is at one of `paths`, and is otherwise ignored.
    */
   private async openAmong(
     item: OpenedItem,
@@ -212,7 +213,8 @@ export class Inputs {
   ): Promise<OpenedContent> {
     const { id, origin } = item;
     const { identifier } = this.reader;
-    // A directory item has size 0. Checking that first avoids computing two digests for every file.
+    // An item that is a directory has size 0. Check the size first, because `isDirectoryItem`
+    // computes two digests.
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
@@ -229,7 +231,8 @@ export class Inputs {
           sha256: item.unhashed === true ? null : id,
           signal: identifier.signal,
         });
-      // The master is stopping and may have aborted the read, so do not blame the input.
+      // The master is stopping and may have aborted the read, so do not report the input as
+      // unreadable.
       if (found.kind === 'unreadable' && identifier.signal?.aborted === true)
         return { unseen: NO_INPUT + abbreviateName(name) };
       if (!paths.includes(path)) continue;

@@ -63,7 +63,8 @@ export class InputSelection {
   }
 
   /**
-   * Loads the matcher only if there are patterns, because loading it takes as long as a small job.
+   * Imports picomatch only if there are patterns, because the import takes as long as running a
+   * small job.
    */
   static async of({ include, exclude }: InputFilter): Promise<InputSelection> {
     if (include.length + exclude.length === 0) return new InputSelection([], []);

@@ -18,7 +18,10 @@ const DEPTH_MAX = 16;
 /** Events within this time count as one hint. */
 const DEBOUNCE_MS = 250;
 
-/** Also returns false if lstat fails, as it does for a removed directory or some paths in /proc. */
+/**
+ * Whether the path is a directory. Returns false if lstat fails, as it does for a removed directory
+ * or some paths in /proc.
+ */
 const isDirectory = (path: string): boolean =>
   unlessFailing(() => lstatSync(path).isDirectory()) ?? false;
 

@@ -3,12 +3,13 @@
  * knows the digest.
  *
  * An item records the size, timestamp and inode number that its file had before it was read. While
- * these are unchanged, the content is assumed to be unchanged too. A timestamp that a later write
- * might leave unchanged is not recorded (file-clocks.ts), so such a file is read again next time.
+ * these are unchanged, the content is assumed to be unchanged too. A timestamp is not recorded if
+ * it is so recent that another write could fall in the same clock tick (file-clocks.ts); such a
+ * file is read again next time.
  *
- * A very large file is not hashed, but identified by size and modification time alone. The
- * exception is a file that the job has hashed before: it is hashed again, because its finished item
- * would otherwise get a new key and rerun.
+ * A very large file is `unhashed`: it is identified by size and modification time alone. The
+ * exception is a file that the job has hashed before. It is hashed again, because it would
+ * otherwise count as a different item, and rerun.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
@@ -37,7 +38,10 @@ export interface IdentifierOptions {
   readonly hashedBytesMax?: number | undefined;
   /** For a dry run: a scan reads only this many files, and yields the others as `unhashed`. */
   readonly readFilesMax?: number;
-  /** See FileClocks. */
+  /**
+   * A path that this process has just written, from which `FileClocks` learns the file server's
+   * current time.
+   */
   readonly justWritten?: string | undefined;
   /** Receives occasional progress messages while large files are read. */
   readonly progress?: ((text: string) => void) | undefined;
@@ -277,8 +281,8 @@ export class ContentIdentifier {
 
 /**
  * Returns the known version that matches the file's current size and timestamp. Two versions can
- * match if --rehash found changed content. The version from the later run then wins; if both are
- * from the same run, the result is null.
+ * match if --rehash found that the content had changed although the size and timestamp had not. The
+ * version from the later run then wins; if both are from the same run, the result is null.
  */
 export const unchangedAmong = (versions: readonly KnownVersion[]): KnownVersion | null => {
   const [latest = null, other] = versions

@@ -21,8 +21,9 @@ import type { DirectorySource, ListedInput } from './directories.ts';
 import type { InputRoots } from './roots.ts';
 
 /**
- * A declaration is expanded once for an imaginary input whose parts are these control characters.
- * `patternOf` then replaces each by a wildcard, so that `{.}.bam` matches the .bam file of any input.
+ * Markers for the parts of an imaginary input. Each `--makes` template is expanded for that input,
+ * and `patternOf` then replaces each marker by a wildcard, so that `{.}.bam` matches the .bam file
+ * of any input.
  */
 const [DIRECTORY, STEM, EXTENSION, ID, NUMBER] = ['\u0001', '\u0002', '\u0003', '\u0004', '\u0005'];
 const ANY_NAME = `${DIRECTORY}/${STEM}.${EXTENSION}`;

@@ -1,13 +1,13 @@
 /**
  * Matches the directories on a command line to the job's input roots, the directories recorded by
  * earlier runs. Each root has an origin, a stable name that prefixes the identity of its files
- * (origins.ts). A directory is matched by the first rule that applies:
+ * (origins.ts). The first rule that applies decides the match:
  *
- * 1. The root at the same path relative to the output directory: the whole job was moved, copied or
- *    mounted elsewhere.
- * 2. The root at the same absolute path, or the same directory under another mount point.
- * 3. A root that has disappeared, if it has the same last component or the previous run used it:
- *    the root was moved or copied.
+ * 1. A root has the same path relative to the output directory. This covers a whole project that
+ *    was moved, copied or mounted elsewhere.
+ * 2. A root has the same absolute path, or is the same directory under another mount point.
+ * 3. A root has disappeared, and either has the same base name or was used by the previous run. The
+ *    directory is taken to be that root's new location.
  * 4. Otherwise, the directory becomes a new root.
  */
 import type { BigIntStats } from 'node:fs';
@@ -49,9 +49,10 @@ const isSameDirectory = (one: BigIntStats | null, other: BigIntStats | null): bo
   one !== null && other !== null && keyAcrossMounts(one) === keyAcrossMounts(other);
 
 /**
- * Sorts input directories outermost first, so that an inner one derives its origin from an outer
- * one. Bases, the directories that a list's paths are relative to, follow innermost first, so that
- * each gets a short origin of its own.
+ * Sorts the directories for matching. Input directories come first, from outermost to innermost, so
+ * that an inner one derives its origin from an outer one. Then come the bases, the directories that
+ * a list's paths are relative to. They go from innermost to outermost, so that each gets a short
+ * origin of its own.
  */
 const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
   const depth = ({ path }: NamedDirectory): number => (path === '/' ? 0 : path.split('/').length);
@@ -114,9 +115,10 @@ class Matching {
   }
 
   /**
-   * Chooses among the existing candidate paths of a root that the command line does not name. The
-   * relative candidate alone proves little: for a root above the output directory it always exists,
-   * even if only the output was moved.
+   * Guesses the current path of a root that the command line does not name. The candidates are its
+   * recorded path relative to the output directory, and its recorded absolute path. The relative
+   * path does not always win: for an ancestor of the output directory, such as `..`, it exists even
+   * if only the output directory was moved.
    */
   private likeliest(root: Root, candidates: readonly string[]): string | undefined {
     const named = [...this.named.values(), ...this.unmatched];
@@ -157,8 +159,8 @@ class Matching {
   }
 
   private goneRootFor({ kind, path }: NamedDirectory): Root | undefined {
-    // Files in a known input directory already have origins, so an overlapping directory is not a
-    // move.
+    // A directory that overlaps an existing input root is not treated as a moved root, because its
+    // files already have origins.
     const isKnown = [...this.paths].some(
       ([root, candidate]) =>
         root.kind === 'directory' &&

@@ -3,7 +3,7 @@
  *
  * Each item has its own name and origin (the stable identity of an input), so that a new version of
  * the file supersedes only the result with the same values. An item's first value is the file's
- * name. Root scans on behalf of all masters, as it does for other values.
+ * name. The root master scans on behalf of all masters, as it does in any job with values.
  */
 import { hash } from 'node:crypto';
 import { NAME_CHARACTERS_MAX, type ItemNames } from '../../../base/template/item-names.ts';
@@ -51,8 +51,9 @@ const keyOf = (file: FoundInput, { origin, parameters }: Identity, job: EnteredJ
 };
 
 /**
- * Opens an item's file, whether or not the item also has values. It relies only on the item,
- * because a master that continues an existing selection is not given the values.
+ * Opens an item's file, whether or not the item also has values. Everything needed is taken from
+ * the item, because a master that was started without input options does not have the `:::`
+ * arguments.
  */
 export const openFile = async (inputs: Inputs, item: OpenedItem): Promise<OpenedContent> => {
   const { name, origin = '', parameters = [] } = item;
@@ -164,10 +165,11 @@ export class MultipliedFiles {
   }
 
   /**
-   * Returns the known versions of a file. It need not be read if all its items are done and match
-   * its current size and timestamp, or if a matching unfinished item provides its digest. A very
-   * large file is always identified afresh, because its items' keys do not show whether it was
-   * hashed.
+   * Returns the versions of a file that the job knows through the file's items, so that the scan
+   * can avoid reading it. No read is needed if all those items are done and match the file's
+   * current size and timestamp, or if a matching unfinished item provides its digest. Returns none
+   * for a very large file, because its items' keys do not show whether it was identified by content
+   * or by size and time.
    */
   private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
     if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];

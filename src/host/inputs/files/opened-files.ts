@@ -13,8 +13,8 @@ import type { OpenedContent } from '../../../base/ports/inputs.ts';
 import { SLOW_READ_BYTES } from './identifier.ts';
 
 /**
- * A file that was verified this recently is not checked again, which saves a request for quick
- * items.
+ * A file that was verified this recently is not checked again, which saves a file server request
+ * for short commands.
  */
 const UNCHECKED_MS = 250;
 
@@ -43,7 +43,9 @@ export class OpenedFiles {
     return opened;
   }
 
-  /** See `InputPort.hasChanged`. */
+  /**
+   * Whether the file's content has changed since it was opened. Implements `InputPort.hasChanged`.
+   */
   async hasChanged(opened: OpenedContent): Promise<boolean> {
     const checked = this.checked.get(opened);
     if (checked === undefined || performance.now() - checked.atMs < UNCHECKED_MS) return false;

@@ -1,13 +1,15 @@
 /**
  * Maps between file paths and origins. An origin identifies an input file regardless of how its
- * path is typed and where its directory is mounted. It consists of the origin of the innermost
- * input root (an input directory recorded in the job) that contains the file, followed by the
- * file's path below that root. All paths here are absolute, and their directories have no symbolic
- * links.
+ * path is typed and where its directory is mounted.
  *
- * A root inside another root derives its origin from the outer one, so adding a root changes no
- * file's origin. If the inner root has moved away, files at its old path get a `.` segment in their
- * origin, so that two files never share an origin.
+ * The job records each input directory as a root, and gives it an origin, such as `data`. A file's
+ * origin is that of the innermost root that contains it, followed by its path below that root, such
+ * as `data/sub/a.txt`. All paths here are absolute, and their directories have no symbolic links.
+ *
+ * A root inside another root derives its origin from the outer one (`data/sub`), so adding a root
+ * changes no file's origin. If the inner root moves away, it keeps its origin. Files that then
+ * appear at its old path get an extra `.` segment (`data/sub/./a.txt`), so that two files never
+ * share an origin.
  */
 import { posix } from 'node:path';
 
@@ -67,8 +69,8 @@ export class Origins {
   }
 
   /**
-   * The root of an origin, with `path` set to the file on this host. Null if the root is not on
-   * this host.
+   * Returns the root that contains `origin`, with `path` replaced by the file's path on this host.
+   * Returns null if that root is not on this host.
    */
   locate(origin: string): PlacedRoot | null {
     const root = this.rootOf(origin);

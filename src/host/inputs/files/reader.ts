@@ -1,10 +1,10 @@
 /**
  * Reads one input, and decides whether to copy it into the job's input store.
  *
- * A file named in a list stays in place, and commands get its own path, if the other masters can be
- * expected to see it: either all run on this host, or it is on the file system of the coordination
+ * A file named in an input list is used in place if the other masters can be expected to see it:
+ * either all masters run on this host, or the file is on the same file system as the coordination
  * directory. Other listed files are copied, and the copy keeps the input's file name. Watched
- * files, and files whose names had to be escaped, are always copied.
+ * files, and files whose names had to be escaped (usually for invalid UTF-8), are always copied.
  */
 import { constants, statSync } from 'node:fs';
 import { access } from 'node:fs/promises';
@@ -131,9 +131,9 @@ export class InputReader {
   }
 
   /**
-   * Retries `read` during a server outage, instead of rejecting the input as unreadable. Once a
-   * wait has been unsuccessful there are no more retries, because a damaged disk may give the same
-   * error for thousands of inputs. If `read` covers several inputs, `partsOf` extracts their
+   * Retries `read` during a server outage, instead of rejecting the input as unreadable. Once one
+   * input has exhausted its retries, later inputs are not retried, because a damaged disk may give
+   * the same error for thousands of them. If `read` covers several inputs, `partsOf` extracts their
    * individual outcomes.
    */
   async retryDuringOutage<T extends object>(
@@ -158,7 +158,10 @@ export class InputReader {
     };
   }
 
-  /** True for a large file that every master could read in place without rejecting it. */
+  /**
+   * Whether the file is large enough to be slow to hash, and any master could hash it: it must be
+   * readable, within the size limit, and usable without being copied.
+   */
   async isLongRead(path: string | Buffer, isListed = false): Promise<boolean> {
     try {
       const size = (await statAsync(path))?.size ?? 0n;

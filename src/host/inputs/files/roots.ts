@@ -21,8 +21,8 @@ export interface RootsOptions {
   readonly directories: readonly string[];
   readonly remark: (text: string) => void;
   /**
-   * True if the directories are added to an existing run's inputs, in which case none is treated as
-   * the new location of a missing root.
+   * True if `flockstep add` is adding the directories to a job. They are then never taken to be the
+   * new location of a root that is missing on this host.
    */
   readonly isAddition?: boolean;
 }

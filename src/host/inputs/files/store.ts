@@ -77,8 +77,8 @@ export class InputStore {
   }
 
   /**
-   * Opens a stored copy. A copy without a name, as stored for watched directories and by storage
-   * format 1, is tried first.
+   * Opens a stored copy. It first looks for a copy stored under the digest alone, without the
+   * input's name. Watched files are stored that way, as were all files in storage format 1.
    */
   async open(id: string, name: string | null): Promise<OpenedContent> {
     if (name !== null && (await this.has(id, null)))
@@ -98,8 +98,8 @@ export class InputStore {
 }
 
 /**
- * Returns the last component of a name. If escaping has made it too long for a file name, only its
- * end is used.
+ * Returns the last component of a name. Escaping non-UTF-8 bytes can make it too long for a file
+ * name, in which case only its end is used.
  */
 const leafOf = (name: string): string => {
   const leaf = basename(name);

@@ -1,7 +1,8 @@
 /**
- * Inputs that are named in lists of paths. Root reads the lists on behalf of all masters. If the
- * lists are regular files, the hashing of large inputs is divided: each is left to the master to
- * which its name hashes. Root's second scan adds any that those masters missed.
+ * Scans inputs that are named in lists of paths. The root master reads the lists on behalf of all
+ * masters. If the lists are regular files, the masters share the work of hashing large inputs: each
+ * such file is assigned to a master by a hash of its name. Root later scans a second time, and adds
+ * any files that the other masters missed.
  *
  * Each file is yielded once, under the first of its names. A line that names no file does not stop
  * the scan. It is rejected with its line number, the paths that were tried and the likely cause.
@@ -141,8 +142,9 @@ export class ListedInputs {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
     if (isOwn || !(await this.isLongRead(line, bases))) return true;
-    // Add the skipped name to root's listing digest. It then differs from the other masters', which
-    // forces root's second scan to check every line [P-155].
+    // Root leaves this file to another master. Masters compare digests of the names that they have
+    // listed, and adding this name makes root's digest differ from the others'. That forces root's
+    // second scan to check every line, in case the other master misses the file [P-155].
     share.listed?.(name);
     return false;
   }
@@ -197,8 +199,8 @@ export class ListedInputs {
       if (found === null) continue;
       if (await this.isOfJob(found, path)) return null;
       if (wasFirst) return found;
-      // The file was found under an alternative spelling, so another line may already have named it
-      // exactly.
+      // The file was found under an alternative interpretation of the line, for example with blanks
+      // trimmed, so another line may already have named it.
       const isDuplicate =
         seen.has(origin) || (name !== written && share.only?.(name, origin) === false);
       seen.add(origin);

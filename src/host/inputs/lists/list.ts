@@ -121,9 +121,10 @@ export function* candidatesOf(
 const LINES_TRIED = 16;
 
 /**
- * Returns the bases against which the first few relative lines resolve. The job records these as
- * input directories, and an unused base could later be mistaken for a directory that has moved. '/'
- * is always included, for paths outside the other bases.
+ * Returns the bases against which the first few relative lines resolve. Unused bases are omitted
+ * because the job records each returned one as an input directory, and could later mistake an
+ * unused one for a directory that has moved. '/' is always included, for paths outside the other
+ * bases.
  */
 export const basesUsed = (lines: Iterable<PathListLine>, bases: readonly Base[]): string[] => {
   const used = new Set(['/']);
@@ -138,7 +139,10 @@ export const basesUsed = (lines: Iterable<PathListLine>, bases: readonly Base[])
   return [...used];
 };
 
-/** The input's name and its path. The path is given as bytes if the name had to be escaped. */
+/**
+ * Returns the input's name and its path. The path is a Buffer if it is not valid UTF-8, or if the
+ * name had to be escaped.
+ */
 export const fileOfCandidate = ({
   path,
   listed,

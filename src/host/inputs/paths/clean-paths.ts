@@ -1,6 +1,6 @@
 /**
  * Determines which paths `--clean` must neither delete nor move, because the job or its commands
- * need them.
+ * need them. "Old output" means whatever exists at a `--makes` path before the command starts.
  */
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -74,10 +74,11 @@ const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null
 };
 
 /**
- * Returns the paths in an item's command that must be protected as possible inputs. If the job
- * created the old output, these are only the paths that the item certainly reads, such as those
- * after `<`. Otherwise, an argument that equals a declared path is taken to be output, while other
- * arguments may be inputs unless the script writes to them.
+ * Returns the paths in an item's command that must be protected because they may be inputs.
+ *
+ * Paths that the item certainly reads, such as those after `<`, are always protected. If the job
+ * itself created the old output, no others are. Otherwise, the remaining arguments are generally
+ * protected too, unless they equal a `--makes` path or the script writes to them.
  */
 const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): ProtectedPath[] =>
   named
@@ -102,9 +103,10 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
   pathsUpFrom(`/${name}`).every((path, at) => selection.admits(path.slice(1), at > 0));
 
 /**
- * Finds a file in the old output that would be an input if `--makes` had not excluded it. Any of
- * the job's own output files could match that description, so if the job may have created the path,
- * only files inside it that `--include` selects count.
+ * Finds a file in the old output that the user may have meant as an input: it is in an input
+ * directory, and was left out only because it matches `--makes`. The same is true of output that
+ * the job itself wrote there. So if it is unknown who created the old output, a file counts only if
+ * it is below the declared path and an `--include` pattern selects it.
  */
 const findExcludedInput = async (
   old: OldOutput,

@@ -28,8 +28,9 @@ const PATHS_MAX = 1024;
 const CHARACTERS_MAX = 128 * 1024;
 
 /**
- * Truncates the paths to fit into a record. The last entry then marks the directory of the first
- * omitted path as unlisted, so that later runs report that directory as not compared.
+ * Truncates the list of paths to fit into a record. A final `unlisted` entry names the directory of
+ * the first omitted path, so that later runs can warn that this directory is not checked for
+ * changes.
  */
 const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   let characters = 0;
@@ -40,16 +41,17 @@ const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   const kept = fitting.slice(0, -1);
   const cut = paths[kept.length]?.name ?? '';
   return [
-    // Also drop the directories that contain the cut: without entries for all their files, they
-    // would appear to have changed.
+    // Also drop the ancestors of the first omitted path: without entries for all their files, those
+    // directories would appear to have changed.
     ...kept.filter(({ name }) => !cut.startsWith(`${name}/`)),
     { name: dirname(cut), directory: { unlisted: true } },
   ];
 };
 
 /**
- * Returns the `edited` outputs that the command does not already name. As on the command line, a
- * path that contains the working directory is not compared.
+ * Returns the paths in `edited` (declared outputs of upstream steps that have since been modified)
+ * that the command does not already name. The working directory and its ancestors are omitted,
+ * because they are never checked for changes.
  */
 const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): NamedPath[] =>
   edited

@@ -3,9 +3,10 @@
  * A backup is discarded if it equals the file now in its place or an earlier backup, and is
  * otherwise made permanent.
  *
- * A file is preserved as `NAME.yours`, and the files of a directory in its hidden sibling
- * `.NAME.yours/`. Existing files are never replaced. Only the owner can access a copy, because Node
- * cannot read ACLs, and the original's mode alone does not show who else may read it.
+ * If the `--makes` path NAME is a file, its permanent backup is `NAME.yours`. If it is a directory,
+ * the backups go into the hidden sibling directory `.NAME.yours/`. Existing files are never
+ * replaced. Copies are accessible only to their owner, because the original may have been
+ * restricted by an ACL, which Node cannot read.
  */
 import type { BigIntStats } from 'node:fs';
 import { access, chmod, constants, lchown, mkdir } from 'node:fs/promises';

@@ -138,8 +138,8 @@ const leftoverIn = async (
 ): Promise<string | null> => {
   const { name } = preparation;
   const isForeign = preparation.isForeign(path);
-  // Suggest `--only` for a user's file, which affects just this item. The job's own old output is
-  // likely to affect every item.
+  // If the leftover is a user's file, the problem probably concerns just this item, so suggest
+  // `--only`. If it is the job's own old output, every item is likely to be affected.
   const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
   const cleanAdvice = mayClean
     ? `repeat the command with --clean ${rerun}`

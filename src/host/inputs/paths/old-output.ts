@@ -56,8 +56,9 @@ const originOf = (
 };
 
 /**
- * Replaces the user's symbolic links with the small files that they point to, because a command may
- * overwrite those through the link.
+ * Returns `tree` with the stat result of each user's symbolic link replaced by that of its target,
+ * if the target is a small file. Such targets need a backup, because a command may overwrite them
+ * through the link.
  */
 const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
   const files = new Map(tree.files);
@@ -70,8 +71,9 @@ const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
 };
 
 /**
- * `wasAttempted` is true if the ledger shows an attempt that declared the path, even if that
- * attempt left no record.
+ * Determines which files in `found` belong to the job, and who created the path. `wasAttempted` is
+ * true if the ledger shows an earlier attempt that declared the path, even if that attempt left no
+ * record of its files.
  */
 export const examineOutput = async (
   found: Tree,

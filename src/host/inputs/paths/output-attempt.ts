@@ -67,8 +67,8 @@ const clean = async (
   }
   for (const each of (await savedTreesOf(path)) ?? []) {
     const saved = await openSavedTree(each);
-    // Also process trees left by earlier attempts, whose deletion may have been interrupted by a
-    // kill.
+    // Also process the files that earlier attempts moved aside, because those attempts may have
+    // been killed before they finished deleting them.
     const listed = each === root ? own : await findJobFiles(saved, record ?? null, Infinity);
     await forEachConcurrently(saved.files.entries(), FILES_AT_ONCE, async ([name, status]) => {
       const isSame = each !== root || isUnwritten(tree.files.get(name), status);
@@ -79,8 +79,8 @@ const clean = async (
 };
 
 /**
- * Starts an attempt by writing the path's record, without touching the path itself. Returns null if
- * the command must not start.
+ * Starts an attempt by recording which files at the path belong to the job (output-records.ts),
+ * without touching the path itself. Returns null if the command must not start.
  */
 export const startOutputAttempt = async (
   old: OldOutput,

@@ -41,8 +41,9 @@ const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
     .toSorted((a, b) => b.modifiedMs - a.modifiedMs);
   if (last === undefined) return () => false;
   const isBetween = (ms: number): boolean => last.modifiedMs < ms && ms < untilMs;
-  // Only the ctime reveals `mv` and `cp -p`. Copying the project resets every ctime, however, so
-  // ctimes are ignored if the log itself has been copied.
+  // A file replaced by `mv` or `cp -p` has an old mtime, so only its ctime shows the change.
+  // However, copying the whole project resets every ctime. Ctimes are therefore ignored if the log
+  // itself has been copied, which makes its own ctime and mtime differ.
   const isCopied = last.changedMs !== last.modifiedMs;
   return (status) => {
     if (status === null) return false;

@@ -1,9 +1,10 @@
 /**
  * Decides which files at a `--makes` path belong to the job.
  *
- * A file belongs to the job only if the path's record lists it and it still matches that entry: it
- * has the recorded content, or the same inode and ctime. Every other file is the user's. Timestamps
- * can only exclude a file from the record: a file is never added unless an attempt changed it.
+ * For each such path, the job keeps a record of the files that it wrote there (output-records.ts).
+ * A file belongs to the job only if the record lists it and it still has the recorded content, or
+ * the same inode and ctime. Every other file is the user's. A recent timestamp alone never adds a
+ * file to the record: the file must also differ from its state before the attempt.
  */
 import type { BigIntStats } from 'node:fs';
 import type {

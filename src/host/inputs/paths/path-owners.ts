@@ -50,7 +50,8 @@ export class PathOwners {
   ): AsyncIterable<ScanEntry> {
     const whole: ScanShare = {
       ...share,
-      // This is a getter because the rank can change during a watch, which rereads it in each pass.
+      // This is a getter because, under `--watch`, this master's rank can change between one poll
+      // and the next.
       get rank() {
         return share.rank === 0 ? 0 : 1;
       },

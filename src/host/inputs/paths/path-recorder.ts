@@ -1,10 +1,12 @@
 /**
  * Records the state of the paths that appear in a command, from one snapshot taken before it starts
- * and another after it ends. runner/changes/rules/path-rule.ts interprets the resulting entries.
+ * and another after it ends. runner/changes/rules/path-rule.ts later uses the resulting entries to
+ * decide whether the result is outdated.
  *
- * Commands that name the same path share one snapshot of it until the next `expire`. A command's
- * two snapshots may therefore span more time than the command itself. As a result, a command that
- * only read a file may be mistaken for its writer, but a writer is never mistaken for a reader.
+ * Commands that name the same path share one snapshot of it until `expire` is next called. A
+ * command's two snapshots may therefore span more time than the command itself. As a result, a
+ * command that only read a file may be mistaken for its writer, but a writer is never mistaken for
+ * a reader.
  */
 import { readdir } from 'node:fs/promises';
 import type { BigIntStats } from 'node:fs';
@@ -45,8 +47,8 @@ import { Batcher } from '../../../base/async/queues.ts';
 
 const CREATED_REMEMBERED = 65_536;
 /**
- * In a per-item directory with at most this many files, each file gets its own entry. A larger
- * directory gets a single digest.
+ * In a per-item directory (one whose path depends on the item) with at most this many files, each
+ * file gets its own entry. A larger directory gets a single digest.
  */
 const OWN_FILES_MAX = 64;
 /** The maximum number of changed files in one directory that get entries. */
@@ -143,7 +145,10 @@ export class PathRecorder {
   /** The paths that failed attempts have created. Their retries must record them as output too. */
   private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
 
-  /** Marks all snapshots as stale. Call this whenever the programs are checked for changes. */
+  /**
+   * Marks all snapshots as stale. Call this each time the master checks the command's executables
+   * for changes.
+   */
   expire(): void {
     this.finder.expire();
     this.present.clear();

@@ -4,7 +4,7 @@
  *
  * As with input files, a file is read again only if its stat result differs. Even then only its
  * beginning is read, because this may happen often: after the project is copied every stat result
- * differs, and a read-only command such as `results` cannot store the new ones.
+ * differs, and a read-only command such as `results` cannot update the recorded state.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -126,8 +126,9 @@ const listBelow = async (
     for (const [below, status] of await examineEach(paths, statusBelow)) {
       if (status?.isFile() === true || status?.isDirectory() === true) listing.set(below, status);
       if (status?.isDirectory() !== true || !enters(below)) continue;
-      // The size limit normally ends a symbolic link loop. A listing that may exceed the limit must
-      // therefore enter each directory only once from then on.
+      // A symbolic link loop normally ends when the listing reaches DIRECTORY_NAMES_MAX entries.
+      // With `isWhole` there is no such limit, so beyond that size each directory is entered only
+      // once.
       if (listing.size <= DIRECTORY_NAMES_MAX || !entered.has(identityKey(status)))
         subdirectories.push(`${below}/`);
       entered.add(identityKey(status));
@@ -237,8 +238,9 @@ export const hasDigests = (files: Files, digests: Digests): boolean => {
 };
 
 /**
- * Returns the files that were recorded as members of a per-item directory, relative to that
- * directory. A file that the command names directly is recorded separately, and is not included.
+ * Returns the files that were recorded as part of a per-item directory (one whose path depends on
+ * the item), relative to that directory. A file that the command names directly is recorded
+ * separately, and is not included.
  */
 const membersOf = ({ name, place }: ComparedPath, all: readonly ComparedPath[]): string[] =>
   all

@@ -64,7 +64,10 @@ export class ProgramFileWatch {
   private readonly files: Promise<ReadonlyMap<string, string>>;
   private readonly polls = new Batcher(() => this.update());
 
-  /** `files` maps each word that names a program to its file, which is '' if PATH lacks it. */
+  /**
+   * `files` maps each word that names a program to its path, or to '' if the program is not found
+   * in PATH.
+   */
   constructor(files: Promise<ReadonlyMap<string, string>>) {
     this.files = files;
     this.looked = this.look();
@@ -92,8 +95,9 @@ export class ProgramFileWatch {
   }
 
   /**
-   * Returns the program versions that a command ran, given `versions` from before it started. A
-   * program that changed meanwhile gets an unknown version.
+   * Returns the program versions that a command ran. `before` is the value of `versions` from
+   * before the command started. A program that has changed since then gets CHANGED_PROGRAM_DIGEST,
+   * because it is unknown which version ran.
    */
   async since(before: readonly ProgramVersion[]): Promise<Program[]> {
     const { versions } = this;

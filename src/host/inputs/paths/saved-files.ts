@@ -1,10 +1,11 @@
 /**
  * Temporarily backs up the user's files at a `--makes` path while a command may overwrite them.
  *
- * The backups are in a hidden directory next to the path, with one saved tree for each attempt that
- * backed up files. A tree appears there atomically, and stays until kept-copies.ts has preserved or
- * discarded all its files. The directory's name depends only on the path, so after a kill the next
- * attempt of any job finds the leftover backups.
+ * The backups are in a hidden directory next to the path. Each attempt that backs up files adds one
+ * entry there, called a saved tree. A saved tree appears atomically, and stays until kept-copies.ts
+ * has preserved or discarded all its files. The hidden directory's name depends only on the path,
+ * so if a master is killed, the next attempt on that path finds the leftover backups, even in
+ * another job.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';

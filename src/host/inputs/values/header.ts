@@ -138,7 +138,10 @@ const isBesideRowNumbers = (rows: readonly RawRow[]): boolean =>
   rows[0]?.cells.length === 2 &&
   rows.every(({ cells: [first = ''] }, at) => (at === 0 ? first === '' : /^\d+$/.test(first)));
 
-/** Like `isBesideRowNumbers`, for row names. The second row must look like data. */
+/**
+ * Like `isBesideRowNumbers`, but the unnamed first column holds row names. The second row must look
+ * like data, since it could otherwise be a header below a title.
+ */
 const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =>
   other === undefined &&
   top?.cells.length === 2 &&

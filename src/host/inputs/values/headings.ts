@@ -27,7 +27,7 @@ interface Columns {
   readonly isTrimmed: boolean;
 }
 
-/** R and pandas write row numbers or row names in a first column without a name. */
+/** Handles an unnamed first column, in which R and pandas write row numbers or row names. */
 const unnamedColumn = (
   rows: readonly RawRow[],
   isMultiplied: boolean,
@@ -143,8 +143,9 @@ export const namedColumns = (
       ...others.map((at, index) => ({ at, name: names[index] as string })),
     ],
     remarks: [...first.remarks, ...repeatedNameNotices(headings, names)],
-    // Spaces around the names indicate a hand-typed table. Tables with row names are trimmed too,
-    // so that they match the items that existing jobs have stored.
+    // Spaces around the column names indicate a hand-typed table, whose values are probably padded
+    // too. Tables with row names are also trimmed, for compatibility: existing jobs have stored
+    // their items with trimmed values.
     isTrimmed: isPadded || first.columns.length > 0,
   };
 };

@@ -188,8 +188,9 @@ const unknownColumnNotice = (word: string): string =>
 const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[]): string[] => {
   return unknownAmong(placeholders, columns).map((placeholder) => {
     const notice = unknownColumnNotice(placeholder);
-    // Suggest the column's name. Positions are not supported with a header, because reordering the
-    // columns would change the value while the item stayed the same.
+    // For a positional placeholder such as {2}, suggest the column's name. Positions are not
+    // supported with a header: an item's identity ignores column order, so reordering the columns
+    // would change the command without making its result outdated.
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
@@ -332,7 +333,10 @@ const readGroups = async (
   return { groups, description, remarks };
 };
 
-/** `factor` is the number of table rows by which the combinations will be multiplied. */
+/**
+ * Builds all combinations of the columns' values. `factor` is the number of table rows by which
+ * they will later be multiplied, and is used only to check the item limit.
+ */
 const combine = (
   loaded: readonly LinkedColumn[],
   factor: number,
@@ -409,8 +413,8 @@ const loadCombinations = async (
   const shared = [...(placeholders.shared ?? []), ...(spec.multiplies === 'files' ? ['rel'] : [])];
   const columns = [...before, ...names];
   const notices = checkCombined(spec, { ...placeholders, shared }, columns);
-  // If `:::` is the only input, this mistake causes just a notice, because existing scripts rely on
-  // the exit status.
+  // If `:::` is the only input, a forgotten `--header :` causes a notice instead of an error, so
+  // that existing scripts keep their exit status.
   if (spec.hasHeader === undefined && (table ?? spec.multiplies) !== undefined)
     rejectMissingHeaderOption(unknownAmong({ ...placeholders, shared }, columns), loaded);
   const added = spec.multiplies === 'lines' ? names.slice(groups[0]?.length) : names;

@@ -176,8 +176,9 @@ const startOf = (text: string, line: number): number => {
 
 /**
  * R's `write.table` writes no heading above its row names, so each row has one more value than the
- * header. If the table looks like that, adds the empty heading that `write.csv` would have written.
- * This requires quotes or tabs, because an extra comma could otherwise be a decimal comma.
+ * header. If the table looks like that, this adds the empty heading that `write.csv` would have
+ * written. It does so only for quoted or tab-separated tables, because in others the extra value
+ * may come from a decimal comma.
  */
 const withRowNames = (rows: RawRow[], separator: string, isQuoted: boolean): RawRow[] => {
   const at = rows.findIndex((row) => !isComment(row));

@@ -305,8 +305,8 @@ const parseTable = async (
   if (begin.includes('\0')) refuse(1, BINARY_TABLE);
   if (/^\[\s*[[{\]]/.test(begin))
     refuse(1, 'JSON arrays are not supported; write one object per line');
-  // An object on the second line also means JSON Lines, so that the first line is reported as the
-  // error.
+  // Also treat the file as JSON Lines if only its second line is an object. The malformed first
+  // line is then reported, instead of being read as a CSV header.
   const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
   if (!isJson)
     return inSection(roughRows(content), (range) =>

@@ -149,7 +149,7 @@ export class Values {
     return this.spec.kind === 'combinations' && this.spec.multiplies === 'files';
   }
 
-  /** Null without `--name`. */
+  /** Returns a new expander for the `--name` template, or null without that option. */
   itemNames(): ItemNames | null {
     const { nameTemplate } = this.options;
     return nameTemplate === undefined ? null : new ItemNames(nameTemplate);
@@ -241,7 +241,8 @@ export class Values {
         },
       };
     }
-    // A single master has now added all items and never rescans, so free the memory.
+    // If this is the only master, it has now added all items and will never rescan, so free the
+    // memory.
     if (share.size !== 1 || this.multipliesFiles) return;
     this.loaded = Promise.resolve(NO_LOADED_VALUES);
     this.digested = null;

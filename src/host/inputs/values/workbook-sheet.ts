@@ -128,10 +128,10 @@ class Grid {
   }
 
   /**
-   * Returns the rows, with merged ranges resolved. A merged cell's value is copied to its first
-   * column in each row that it spans, so that a title across several columns stays one value. It
-   * also replaces any hidden values under the merged range. A line that has no other value does not
-   * become a row.
+   * Returns the rows, with merged ranges resolved. A merged cell's value is repeated in every row
+   * that it spans, but only in its first column, so that a title across several columns stays one
+   * value. Any hidden values that the merged cell covers are replaced by its value. A line that has
+   * no value of its own does not become a row.
    */
   rows(merged: readonly string[]): SheetRow[] {
     const rows = [...this.byLine.values()]

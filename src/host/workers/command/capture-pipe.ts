@@ -2,21 +2,22 @@
  * A pipe for one output stream of one worker, reused by successive commands.
  *
  * Node's own pipes are sockets, on which a command that opens /dev/stdout or /dev/stderr
- * (`afl-showmap -o /dev/stdout`, `tee /dev/stderr`) gets ENXIO. A FIFO that is unlinked once it is
- * open behaves like a shell's pipe, and costs less per command.
+ * (`afl-showmap -o /dev/stdout`, `tee /dev/stderr`) gets ENXIO. This class instead uses a FIFO,
+ * unlinked once it is open, which behaves like a shell's pipe and costs less per command.
  *
  * An idle pipe has only its read end open and is not polled: the output of a quick command stays in
  * it until finish() reads it. listen() hands the pipe to the event loop, and keeps a write end open
  * so that the loop never sees end-of-file.
  *
- * Waking up for every line is expensive, so when output arrives in small pieces, a delay (the gap)
- * is inserted between reads, unless that could block the writer. Successive commands tend to behave
- * alike, so each inherits the previous command's gap.
+ * Waking up for every line is expensive. When output arrives in small pieces, reads are therefore
+ * spaced out by a delay (the gap), unless that could block the writer. Successive commands tend to
+ * behave alike, so each inherits the previous command's gap.
  *
  * Guarantee: when finish() returns 'clean', no process holds the pipe open and all bytes were
- * delivered. If it returns 'held', the caller may listen again, but must replace the pipe before
- * the next command, whose output the remaining process could otherwise corrupt. While `onData`
- * applies backpressure, nothing is read, so a fast writer blocks as on any full pipe.
+ * delivered. 'held' means that some process still has it open. The caller may then listen again,
+ * but must replace the pipe before the next command, whose output that process could otherwise
+ * corrupt. While `onData` applies backpressure, nothing is read, so a fast writer blocks as on any
+ * full pipe.
  */
 import { execFileSync } from 'node:child_process';
 import { closeSync, constants, mkdtempSync, openSync, readSync, rmSync, writeSync } from 'node:fs';
@@ -110,8 +111,8 @@ export class CapturePipe {
       this.unspacedReadsLeft = UNSPACED_READS;
       this.gapMs = GAP_MS.first;
     }
-    // Deferred, because this event-loop turn may still hold the last command's hang-up, which would
-    // close the socket.
+    // Deferred, because the previous command's hang-up event may still be pending in this event
+    // loop iteration, and would close the socket.
     setImmediate(() => {
       if (this.writer !== null && this.pause === null) this.socket.resume();
     });
@@ -168,7 +169,10 @@ export class CapturePipe {
     return false;
   }
 
-  /** Reads at once, because resuming and pausing the socket would take two more wake-ups. */
+  /**
+   * Reads directly at the end of a gap, because resuming the socket and pausing it again would take
+   * two more wake-ups.
+   */
   private endGap(): void {
     this.gap = null;
     const chunk = this.read();

@@ -1,15 +1,16 @@
 /**
- * Keeps a command's process group stopped after the run permit has expired, and checks whether the
- * command still has writes pending [P-332, P-334]. The permit (../run-permit.ts) expires when the
- * master cannot write heartbeats, so another master may be rerunning the item.
+ * Fences a command: keeps its process group stopped while the master cannot write heartbeats,
+ * because another master may then be rerunning the item. ../run-permit.ts decides when this is
+ * necessary. A fence also checks whether the stopped command has pending writes that could still
+ * reach the file server [P-332, P-334].
  */
 import { mayHavePendingWrites } from '../../process/pending-writes.ts';
 
 /** A process that has not stopped this long after STOP is waiting in a system call. */
 const STOP_MS = 500;
 /**
- * The deadline for the check. A later check is unreliable, because the file server may have
- * recovered and completed the pending call by then.
+ * The deadline for checking for pending writes. A later check is unreliable, because the file
+ * server may have recovered and completed the pending call by then.
  */
 const CHECK_MS_MAX = 3_000;
 
@@ -30,7 +31,7 @@ export class Fence {
     this.command = command;
     this.stopGroup();
     this.timer = setInterval(() => {
-      // A batch system may send CONT to all processes of a job.
+      // Stop the group again, because a batch system may send CONT to all processes of a job.
       this.stopGroup();
       this.checkPendingWrites();
     }, STOP_MS).unref();
@@ -42,9 +43,10 @@ export class Fence {
   }
 
   /**
-   * Sends two stop signals. Linux delivers SIGSTOP to the main thread even if it is blocked on the
-   * file server, which leaves the other threads running. SIGTSTP wakes one of them, which handles
-   * the pending SIGSTOP first. SIGCONT later discards the SIGTSTP.
+   * Stops all threads of the group, which takes two signals. Linux delivers SIGSTOP to the main
+   * thread, and if that is blocked on the file server, the other threads keep running. The extra
+   * SIGTSTP interrupts one of those threads, which then handles the pending SIGSTOP first. SIGCONT
+   * later discards the SIGTSTP.
    */
   private stopGroup(): void {
     this.command.signalGroup('SIGSTOP');

@@ -1,9 +1,9 @@
 /**
- * Detects a recent kill by the kernel's out-of-memory killer, from the counter of this process's
- * control group or, failing that, of the whole host.
+ * Detects a recent kill by the kernel's out-of-memory (OOM) killer, from the counter of this
+ * process's control group or, failing that, of the whole host.
  *
- * Not guaranteed: that the victim was a given command. Any SIGKILL at that time is attributed to
- * it.
+ * The counter does not identify the victim, so any command that dies of SIGKILL at about that time
+ * is assumed to have been killed for lack of memory.
  */
 import { readFileSync } from 'node:fs';
 import { textOrEmpty } from '../../process/small-file.ts';
@@ -36,7 +36,10 @@ export class MemoryKills {
     this.count = this.read();
   }
 
-  /** Read this when a command has ended by SIGKILL. */
+  /**
+   * Whether the OOM killer has killed a process within the last RECENT_MS. Check this when a
+   * command has died of SIGKILL.
+   */
   get isRecent(): boolean {
     const count = this.read();
     if (count > this.count) this.grownAtMs = performance.now();

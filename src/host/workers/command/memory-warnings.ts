@@ -9,7 +9,7 @@ type Command = Pick<Assignment, 'item' | 'name' | 'reservedBytes'>;
  * The maximum number of items to warn about, in case the reservation is too small for all of them.
  */
 const NAMED_MAX = 10;
-/** Leaves room for the rest of the text in a notice. */
+/** Item names are truncated to this length, to leave room for the rest of the warning. */
 const NAME_CHARACTERS_MAX = 200;
 
 export class MemoryWarnings {

@@ -1,12 +1,13 @@
 /**
- * Compares the resident memory of sets of processes with a limit. It needs neither root nor control
- * groups. RLIMIT_AS and RLIMIT_DATA would not do: they count reserved addresses, of which a
- * sanitizer takes terabytes, and the program sees only a refused allocation.
+ * Periodically samples the resident memory of sets of processes, and compares each set with a
+ * limit. This needs neither root privileges nor control groups. RLIMIT_AS and RLIMIT_DATA are
+ * unsuitable: they count reserved address space, of which a sanitizer takes terabytes, and
+ * exceeding them merely makes an allocation fail.
  *
  * Mapped files do not count, because the kernel can drop their pages. A page that several processes
  * of a set share counts once.
  *
- * Not guaranteed: noticing a peak that is over between two samples.
+ * A brief peak between two samples may go unnoticed.
  */
 import { readProcFile, threadsOf } from '../../process/process-tree.ts';
 
@@ -19,13 +20,19 @@ const PAUSE_MS = { least: 5, most: 250 };
  */
 const PAUSE_PER_SAMPLE = 4;
 
-/** The sum of the lines that match, or null if the file has none. */
+/**
+ * Sums the KiB values in the matching lines of a /proc file, and returns bytes. Null if no line
+ * matches.
+ */
 const bytesIn = (text: string, lines: RegExp): number | null => {
   const kibibytes = Array.from(text.matchAll(lines), (match) => Number(match[1]));
   return kibibytes.length === 0 ? null : 1024 * kibibytes.reduce((sum, each) => sum + each);
 };
 
-/** Once the main thread has ended, only the files of the other threads describe the memory. */
+/**
+ * Reads a process's memory statistics from /proc. If its main thread has exited, they appear only
+ * in the files of the other threads.
+ */
 const readMemoryFile = (pid: number, name: string): string => {
   const describesMemory = (text: string): boolean => /^(?:Vm)?RSS:/im.test(text);
   const ofMain = readProcFile(pid, name);
@@ -42,7 +49,10 @@ const residentBytes = (pid: number): number => {
   return bytesIn(status, /^Rss(?:Anon|Shmem):\s+(\d+)/gm) ?? 0;
 };
 
-/** Divides each page among the processes that map it. The kernel walks all pages for this. */
+/**
+ * Returns the proportional set size (PSS), in which each page is divided among the processes that
+ * map it. This is slow, because the kernel walks all pages.
+ */
 const proportionalBytes = (pid: number): number => {
   const rollup = readMemoryFile(pid, 'smaps_rollup');
   // Linux reports Pss by page type only since 5.3.
@@ -61,13 +71,17 @@ const bytesOf = (pids: readonly number[], limitBytes: number) => {
   const largest = Math.max(0, ...each);
   if (largest > limitBytes) return { bytes: largest, isCertain: true };
   if (total(each) <= limitBytes) return { bytes: total(each), isCertain: true };
-  // Between vfork and exec, parent and child both report all pages of the parent.
+  // This total is uncertain, and needs a second sample to confirm it: between vfork and exec,
+  // parent and child both report all of the parent's pages.
   return { bytes: Math.max(largest, total(pids.map(proportionalBytes))), isCertain: false };
 };
 
 export interface MemoryWatchOptions {
   readonly limitBytes: number;
-  /** Called for each sample. Each set is compared with the limit by itself. */
+  /**
+   * Returns the pids of each set, and is called for every sample. The limit applies to each set
+   * separately.
+   */
   readonly sets: () => readonly (readonly number[])[];
   /** Called in each sample for as long as the set is above the limit. */
   readonly onAbove: (pids: readonly number[], bytes: number) => void;
@@ -81,7 +95,7 @@ export interface MemoryWatchOptions {
   readonly fixedPauseMs?: number;
 }
 
-/** Returns the function that ends the watch. */
+/** Starts sampling, and returns a function that stops it. */
 export const watchMemory = (options: MemoryWatchOptions): (() => void) => {
   const { limitBytes, sets, onAbove, onSample, pauseMsMax = Infinity } = options;
   let timer: NodeJS.Timeout | null = null;

@@ -12,7 +12,10 @@ import { isYours } from '../../../base/strings/yours.ts';
 import { SCRIPT_EXTENSION } from './programs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
-/** Leaves out the `programs` themselves, the `named` paths, and the files that this process prints to. */
+/**
+ * Lists the files next to the scripts in `programs`. Omits the programs themselves, the paths in
+ * `named`, and any files to which this process's stdout or stderr is redirected.
+ */
 export const listFilesBesideScripts = async (
   programs: ReadonlyMap<string, string>,
   named: readonly string[],

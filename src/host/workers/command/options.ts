@@ -7,8 +7,8 @@ export interface CommandOptions {
   /** How long the leftover processes of a command may hold its output after it exits. */
   readonly leftoverWaitMs: number;
   /**
-   * How much of each output stream the log keeps. Also limits the output in the result, unless it
-   * is spooled to files, which have their own limit.
+   * The number of bytes of each output stream to keep in the log. It also limits the output stored
+   * in the result, unless long output goes to separate files, which have their own limit.
    */
   readonly outputBytesMax: number;
 }

@@ -146,7 +146,7 @@ export class CommandOutput {
     this.options.onSpoolFailure(stream, error);
   }
 
-  /** Logs the pending output. The host calls this periodically for long-running commands. */
+  /** Logs the pending output. host-main.ts calls this periodically for long-running commands. */
   flush(): void {
     if (this.pending === null) return;
     const { stream, at, chunks } = this.pending;

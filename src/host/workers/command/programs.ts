@@ -33,7 +33,10 @@ const SEPARATORS = /[\s;&|()<>'"`=]+/;
 export const SCRIPT_EXTENSION =
   /\.(?:sh|bash|zsh|py|r|pl|rb|[cm]?[jt]s|jl|lua|awk|tcl|php|jar|m)$/i;
 
-/** The first bytes, or ''. Reads in the thread pool, because a data file may be recalled from tape. */
+/**
+ * Returns the first bytes of a file, or '' if it cannot be read. The read is asynchronous, because
+ * a data file may first have to be recalled from tape.
+ */
 export const readMagicBytes = async (path: string): Promise<string> => {
   const head = Buffer.alloc(ELF_MAGIC.length);
   try {
@@ -100,17 +103,17 @@ const filesIn = async (
   await add(split, true);
   const commands = [...scriptCommands(command, environment)].slice(0, WORDS_MAX);
   for (const { words } of commands) await add(words, false);
-  // A missing program is recorded too, because `missing | sort` succeeds, and must run again once
-  // the program is installed.
+  // Record missing programs too. A pipeline such as `missing | sort` exits with status 0, and its
+  // item must rerun once the program is installed.
   for (const word of commandNames(command, environment))
     if (!files.has(word) && files.size < PROGRAMS_MAX) files.set(word, '');
   return files;
 };
 
 /**
- * Maps each word that names a program to its file, or to '' if it is not in PATH. If a word
- * resolves to a different file in the `afterSetup` environment, its key gets the FROM_SETUP suffix,
- * so that it is never compared with the file in the master's PATH.
+ * Maps each word that names a program to its file, or to '' if it is not in PATH. `afterSetup` is
+ * the environment as modified by `--setup`. If a word resolves to a different file there, its key
+ * gets the FROM_SETUP suffix, so that it is never compared with the file in the master's own PATH.
  */
 export const programFiles = async (
   command: readonly string[],
@@ -136,7 +139,7 @@ export const textsAsPrograms = (command: readonly string[], setup?: string): Pro
   ...functionsOf(command, exactEnvironment()),
 ];
 
-/** Omits programs that cannot be read. */
+/** Returns the command's programs with their digests, omitting any that cannot be read. */
 export const programsOf = async (
   command: readonly string[],
   workdir?: string,

@@ -1,18 +1,19 @@
 /**
  * One execution of a command, from its start until its process group is empty.
  *
- * The command leads its own process group (starter.ts). If the leader exits by itself, the
- * remaining processes ("leftovers") get a bounded time to finish and are then killed. On a timeout
- * or a stop, all descendants get TERM, and KILL after the grace period, whether or not the leader
- * has exited by then.
+ * The command's main process is the leader of its own process group (starter.ts). If the leader
+ * exits by itself, the remaining processes ("leftovers") get a bounded time to finish and are then
+ * killed. On a timeout or a stop, all descendants get TERM, and KILL after the grace period,
+ * whether or not the leader has exited by then.
  *
  * A command is "fenced" (suspended) while its master cannot write heartbeats, because another
  * master may take over the item. A "warning" is a signal with which a batch system announces a
- * limit.
+ * limit. A command is "interrupted" if an outside signal, rather than the command itself, probably
+ * caused its exit.
  *
  * Guarantee: `timedOut` or `isStopped` is set if and only if TERM reached a command that was still
  * running, whatever its exit status. If a command exits by itself, a descendant that has left its
- * group (setsid) survives until the worker host (host-main.ts) exits.
+ * group (setsid) survives until this process, the worker host (host-main.ts), exits.
  */
 import { boundedText, messageOf } from '../../../base/errors/errors.ts';
 import type { AttemptUsage } from '../../../base/records/items/item.ts';
@@ -66,7 +67,10 @@ const RESERVED_PAUSE_MS = 1_000;
  * period.
  */
 const AFTER_FENCE_MS = 5_000;
-/** A server that takes this long to answer may have been holding up the leftovers. */
+/**
+ * If the outage check takes this long, the leftovers may just be waiting for a slow file server, so
+ * they get more time.
+ */
 const SLOW_ANSWER_MS = 1_000;
 
 /** The signals with which batch systems announce a limit (frontends/terminal/stop-requests.ts). */
@@ -83,7 +87,9 @@ export interface RunOptions {
   readonly request: StartRequest;
   /** A unique ID in the command's environment, used to find its descendants. */
   readonly mark: string;
-  /** The command does not start before `resume`. See `fence`. */
+  /**
+   * If true, the command is fenced from the outset, and does not start until `resume` is called.
+   */
   readonly isFenced?: boolean;
   /** 0 means no timeout. */
   readonly timeoutMs: number;
@@ -94,7 +100,10 @@ export interface RunOptions {
   readonly checkForOutage?: () => Promise<boolean>;
   /** Above this resident memory, the command and its descendants are killed. */
   readonly memoryBytes?: number | undefined;
-  /** Without `memoryBytes`: `onAbove` is called once if the resident memory exceeds `bytes`. */
+  /**
+   * A memory reservation, used only if `memoryBytes` is not set. `onAbove` is called once if the
+   * resident memory exceeds `bytes`.
+   */
   readonly reserved?: { readonly bytes: number; readonly onAbove: (bytes: number) => void };
   readonly commands: CommandOptions;
   readonly onStart: (pid: number) => void;
@@ -109,16 +118,25 @@ export interface CommandOutcome {
   readonly isStopped: boolean;
   /** A signal that a launcher or user sent to the processes of the job while the command ran. */
   readonly interruptedBy: string | null;
-  /** Leftovers outlasted the wait, and were killed or lost their output streams. */
+  /**
+   * True if leftovers were still running when their time was up, and were killed or had their
+   * output streams closed.
+   */
   readonly leftoversKilled: boolean;
-  /** See `CommandResult`. */
+  /**
+   * True if the command ended while fenced, and may have pending writes that can still reach the
+   * file server. See `CommandResult`.
+   */
   readonly mayWriteLate: boolean;
   /** Both pipes were read to their end. */
   readonly isOutputClosed: boolean;
   readonly startError: string | null;
   /** The running time of the leader. */
   readonly durationMs: number;
-  /** Null if it is unknown, or would lack processes that the leader did not wait for. */
+  /**
+   * The resource usage. Null if it is unknown, or may be incomplete because the leader did not wait
+   * for all its children.
+   */
   readonly usage: AttemptUsage | null;
 }
 
@@ -148,7 +166,10 @@ export class CommandRun {
   private disturbedAtMs = Number.NEGATIVE_INFINITY;
   private stopMemoryWatch: (() => void) | undefined;
   private interruption: Interruption | null = null;
-  /** The latest warning. It becomes the interruption if the command ends soon after it. */
+  /**
+   * The latest warning signal. If the command ends within `lastsMs` of it, the command counts as
+   * interrupted by that signal.
+   */
   private warning: (Interruption & { readonly lastsMs: number }) | null = null;
   /** The masks of the signals that the leader ignored, oldest first. */
   private readonly ignoredSamples: number[] = [];
@@ -247,7 +268,10 @@ export class CommandRun {
     });
   }
 
-  /** There is no grace period, because the command would keep allocating during it. */
+  /**
+   * Kills a command that has exceeded its memory limit. There is no grace period, because the
+   * command would keep allocating during it.
+   */
   private killAboveMemory(pids: readonly number[]): void {
     // Stop the processes so that they cannot fork, then list them again to include children created
     // since the sample.
@@ -329,8 +353,9 @@ export class CommandRun {
    */
   noteWarning(signal: string, catchingGroups: ReadonlySet<number>, lastsMs = Infinity): void {
     if (this.pid === null || this.state.phase !== 'running') return this.noteSignal(signal);
-    // A handler may already have run and set the signal to SIG_IGN, possibly before the newest
-    // sample, so compare with the previous sample.
+    // A handler may already have run and replaced itself with SIG_IGN, so a newly ignored signal
+    // also counts as handled. The baseline is the second newest sample, because the newest may have
+    // been taken after the handler ran.
     const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
     const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
     if (isHandled && lastsMs === Infinity) return this.noteSignal(signal);

@@ -7,7 +7,7 @@ import { readHead } from '../../fs/tail.ts';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import type { StartRequest } from './starter.ts';
 
-/** Rejects with a message for the user. */
+/** Creates the `--workdir` directory. On failure, rejects with a message for the user. */
 export const createWorkingDirectory = async (directory: string): Promise<void> => {
   try {
     await mkdir(bytesOfText(directory), { recursive: true });

@@ -31,8 +31,8 @@ export interface StartEvents {
   /** Called instead of `started`, and never synchronously by `start`. */
   failed(error: unknown): void;
   /**
-   * The leader has ended. `mayBeLeft` is false if its group is known to be empty. `usage` covers the
-   * leader and the processes that it has waited for.
+   * Called when the command's main process has exited. `mayBeLeft` is false if its process group is
+   * known to be empty. `usage` covers that process and the children that it waited for.
    */
   ended(
     exitStatus: number | null,

@@ -25,7 +25,10 @@ import { spawnable } from '../../process/raw-bytes.ts';
 
 /** A thread costs about 8 MB and four descriptors. Further commands share the threads. */
 const THREADS_MAX = 16;
-/** V8 would reserve 128 MB of address space for the code of each thread. */
+/**
+ * Limits the address space that V8 reserves for each thread's compiled code, which is 128 MB by
+ * default.
+ */
 const CODE_RANGE_MB = 8;
 
 type Request = { readonly id: number } & (
@@ -99,7 +102,8 @@ class SpawnThread {
     if (reply.kind === 'started') {
       command.pid = reply.pid;
       events.started(reply.pid);
-      // The SIGCHLD of the command may have arrived before its pid.
+      // Check now, because the command's SIGCHLD may have arrived before the thread reported its
+      // pid.
       return this.reapEnded();
     }
     this.commands.delete(reply.id);
@@ -124,7 +128,10 @@ class SpawnThread {
   }
 }
 
-/** Each start copies the memory map of this process. Threads are created on demand. */
+/**
+ * Spawns commands from worker threads, which are created on demand. This is slower than
+ * PythonStarter, because each spawn copies the memory map of this process.
+ */
 export class ThreadStarter implements Starter {
   private readonly nullDescriptor = openSync('/dev/null', 'r');
   private readonly threads = new Set<SpawnThread>();

@@ -1,7 +1,10 @@
 /** The `--timeout` of one command. Neither a suspension nor a file server outage counts towards it. */
 import type { RunClock, RunTimer } from './run-clock.ts';
 
-/** Keeps a command with almost no time left from polling the server throughout an outage. */
+/**
+ * The minimum interval between checks. Without it, a command with almost no time left would cause
+ * constant polling of the file server during an outage.
+ */
 const RECHECK_MS_MIN = 250;
 
 interface TimeLimitOptions {
@@ -28,7 +31,10 @@ export class TimeLimit {
     this.checkAfter(options.timeoutMs);
   }
 
-  /** `wasOutage` applies to the time since the previous heartbeat. */
+  /**
+   * Call this on each of the master's heartbeats. If `wasOutage` is true, the deadline is extended
+   * by the time since the previous heartbeat.
+   */
   noteHeartbeat(wasOutage: boolean): void {
     const nowMs = this.options.clock.now();
     if (wasOutage) this.dueAtMs += nowMs - this.heartbeatAtMs;

@@ -9,7 +9,10 @@
  * overwritten, its SIGKILL is never postponed, and no event changes a run that has ended.
  */
 
-/** `leftovers`: the leader has ended, and other processes of its group may live. */
+/**
+ * In the `leftovers` phase, the command's main process has exited, but other processes in its group
+ * may still be running.
+ */
 type Phase = 'starting' | 'running' | 'leftovers' | 'ended';
 
 export type StopCause = 'timeout' | 'memory' | 'stop';
@@ -36,7 +39,7 @@ export type RunEvent =
   | { readonly kind: 'terminate'; readonly cause: StopCause; readonly killAtMs: number }
   /** The first signal is sent to the group. */
   | { readonly kind: 'signalled'; readonly hasMembers: boolean }
-  /** A process holds an output stream after the leader's end. */
+  /** Some process still has stdout or stderr open after the command's main process has exited. */
   | { readonly kind: 'output-held' }
   | { readonly kind: 'grace-over' }
   | { readonly kind: 'leftovers-overdue'; readonly nowMs: number };

@@ -1,12 +1,14 @@
 /**
- * The bounded shutdown of workers: READY -> STOP(token) -> ACK(token).
+ * A pure state machine that shuts down the workers within a deadline. When a worker reports that it
+ * is idle (READY), it is sent STOP with a token, which it must echo in an ACK.
  *
  * Guarantee: STOP is sent once, and only to an idle worker. A worker counts as stopped only when it
- * returns its own token of this shutdown. Workers that are silent at the deadline are reported as
- * pending and not waited for. A grace of 0 allows one poll. An outcome is clean only if no worker
- * is pending and no error occurred, even if every ACK arrived.
+ * echoes the token issued to it for this shutdown. Workers that have not done so by the deadline
+ * are reported as pending and not waited for. The deadline is checked only on a `poll` event, so
+ * even with a grace period of 0, messages before the first poll are handled. An outcome is clean
+ * only if no worker is pending and no error occurred.
  *
- * Not guaranteed: that a pending worker has ended. The pool kills its process groups.
+ * A pending worker's command may still be running. pool.ts kills its process group.
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';

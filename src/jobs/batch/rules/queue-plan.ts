@@ -100,7 +100,10 @@ export interface Voiding {
 
 export interface Review {
   readonly voidings: readonly Voiding[];
-  /** Tickets about which the batch system must be asked again. */
+  /**
+   * The tickets whose batch jobs are missing or terminating, and must be checked again in the next
+   * queue listing.
+   */
   readonly doubts: readonly number[];
 }
 
@@ -145,7 +148,9 @@ const stateFinder = (
 };
 
 /**
- * A replacement ticket without an id may never have reached the queue, so its node is still `due`.
+ * Returns when a ticket's node should be requested again, or null for never. If a replacement
+ * ticket has no batch job id, its request may never have reached the queue, so the node is still
+ * `due`.
  */
 export const recallPolicyOf = ({ returns, replaces, id }: OpenTicket): RecallPolicy | null =>
   returns ?? (replaces > 0 && id === null ? 'due' : null);

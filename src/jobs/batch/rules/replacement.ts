@@ -1,11 +1,12 @@
 /**
- * Decides which allocations are replaced.
+ * Decides whether an allocation that has ended should be replaced.
  *
  * Each node that `submit` requests is a slot, which may go through several allocations ("starts").
- * A slot is identified by the ticket number of its first batch job (../tickets.ts). Its starts are
- * numbered from 1, and each records its progress in marker files. Limits apply per slot, so a bad
- * node does not use up the replacements of the others. They are checked both when an allocation
- * ends and when the next one starts, because the batch system restarts lost allocations on its own.
+ * A slot is identified by the sequence number (ticket) of its first batch job; see ../tickets.ts.
+ * Its starts are numbered from 1, and each records its progress in marker files. Replacement limits
+ * apply per slot, so a bad node does not use up the replacements of the others. The limits are
+ * checked both when an allocation ends and when the next one starts, because the batch system
+ * restarts lost allocations on its own.
  */
 import { endsJob } from '../../../coordinator/members/rules/view-change.ts';
 import { plural } from '../../../base/strings/words.ts';

@@ -8,7 +8,10 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
 import { batchError, runProgram } from '../program.ts';
 import { textOrEmpty } from '../../../host/process/small-file.ts';
 
-/** The time limit that `submit` has asked for, for hosts on which qstat is not allowed. */
+/**
+ * The variable that passes the requested time limit to a batch job, for hosts that are not allowed
+ * to run qstat.
+ */
 export const LIMIT_VARIABLE = 'FLOCKSTEP_WALLTIME';
 
 /** These variables add debug messages to a command's output. */
@@ -18,7 +21,10 @@ const JOB_VARIABLES = new RegExp(
   `^(PE|PE_HOSTFILE|CUDA_VISIBLE_DEVICES|SGE_(BINDING|HGR_.*|CKPT_.*)|${LIMIT_VARIABLE})$`,
 );
 
-/** Grid Engine sets SGE_TASK_ID outside arrays too. JOB_ID alone is too common a name. */
+/**
+ * Returns the id of the enclosing Grid Engine job, if any. Other software also uses the name
+ * JOB_ID, so SGE_TASK_ID must be set too; Grid Engine sets it even for jobs that are not arrays.
+ */
 export const jobIdIn = (environment: Environment): string | undefined =>
   environment['SGE_TASK_ID'] === undefined
     ? undefined
@@ -49,7 +55,10 @@ const ENTITIES: Readonly<Record<string, string>> = {
   apos: "'",
 };
 
-/** The attributes and the content of each element `tag`. qstat never nests those that are read here. */
+/**
+ * Matches the attributes and content of each XML element named `tag`. A regular expression is
+ * sufficient, because qstat never nests the elements that are read here.
+ */
 const matchesOf = (xml: string, tag: string): RegExpExecArray[] => [
   ...xml.matchAll(new RegExp(`<${tag}( [^>]*)?(?<!/)>(.*?)</${tag}>`, 'gs')),
 ];
@@ -60,7 +69,7 @@ export const elementsIn = (xml: string, tag: string): string[] =>
 export const textIn = (xml: string, tag: string): string =>
   (elementsIn(xml, tag)[0] ?? '').replaceAll(/&(\w+);/g, (all, name) => ENTITIES[name] ?? all);
 
-/** The contents of the elements `tag`, by their attribute `name`. */
+/** Maps the `name` attribute of each XML element named `tag` to the element's content. */
 export const namedIn = (xml: string, tag: string): Map<string, string> =>
   new Map(
     matchesOf(xml, tag).map(([, attributes = '', content = '']) => [

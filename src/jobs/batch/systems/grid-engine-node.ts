@@ -56,7 +56,7 @@ interface QueueChoice {
 interface Wanted {
   readonly request: AllocationRequest;
   readonly options: readonly NativeOption[];
-  /** The user's own files of default options. */
+  /** The options from the user's own sge_request(5) files. */
   readonly defaults: readonly NativeOption[];
   /**
    * The site's resources. Each `fallback` is the value that a batch job gets if the command line
@@ -137,7 +137,7 @@ const instancesOf = async (wanted: Wanted, environment: string | null): Promise<
     .filter(({ slots }) => slots > 0);
 };
 
-/** The instances that have the memory and the GPUs. */
+/** Selects the queue instances that have enough memory and, if needed, GPUs. */
 const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instance[] => {
   const { memoryBytes } = wanted.request.least;
   const gpus = wanted.site.filter(isGpu);
@@ -149,7 +149,10 @@ const havingResources = (wanted: Wanted, instances: readonly Instance[]): Instan
   );
 };
 
-/** Throws E_USAGE if no queue instance fits, even without a parallel environment. */
+/**
+ * Returns the suitable queue instances, without regard to parallel environments. Throws E_USAGE if
+ * there are none.
+ */
 const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   const { partition, least } = wanted.request;
   const where = partition === undefined ? 'Grid Engine' : `the queue ${partition}`;
@@ -193,7 +196,10 @@ interface Slots extends NodeRequest {
   readonly instances: readonly Instance[];
 }
 
-/** The user's own -pe. Throws E_USAGE if it has too few slots, or may spread them over hosts. */
+/**
+ * Validates a -pe option given by the user. Throws E_USAGE if it has too few slots, or may spread
+ * them over several hosts.
+ */
 const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Promise<Slots> => {
   const typed = `-pe ${name} ${range}`;
   const min = Number(/^[0-9]+/.exec(range)?.[0] ?? 1);
@@ -280,7 +286,8 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] =
       `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot be used with ${min} slots: ` +
         `pass --cpus ${gpus}`,
     );
-  // Rounded down, so that the shares never add up to more than the host has.
+  // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that
+  // the host has.
   return [resourceOption(gpu.name, Math.floor((1e6 * gpus) / shares) / 1e6)];
 };
 
@@ -328,7 +335,11 @@ const memoryOptions = (wanted: Wanted, slots: Slots): NativeOption[] => {
   });
 };
 
-/** Raises the default limits of the site, or those in `asked`, to what a whole node has. */
+/**
+ * For a batch job that takes a whole node, returns options that raise its memory limits to most of
+ * the node's memory. The current limits are those in `asked`, or else the site's defaults. Returns
+ * none if the user has specified the memory.
+ */
 const wholeMemoryOptions = (
   wanted: Wanted,
   { isWhole, instances }: Slots,
@@ -353,7 +364,10 @@ const wholeMemoryOptions = (
   });
 };
 
-/** `options` are the user's hard requests, which are left as they are. Throws E_USAGE if nothing fits. */
+/**
+ * Builds the resource options for one node. `options` are the user's hard requests, which are never
+ * overridden. Throws E_USAGE if no host fits.
+ */
 export const nodeRequest = async (
   request: AllocationRequest,
   options: readonly NativeOption[],
@@ -374,7 +388,8 @@ export const nodeRequest = async (
     gpus: gpus ?? least.gpus,
   };
   const slots = await slotsOf(wanted);
-  // Without a reservation, smaller jobs can take each slot that becomes free.
+  // Request a reservation. Otherwise smaller jobs could take each slot as it becomes free, and
+  // starve this one.
   const reservation: NativeOption[] = slots.min > 1 ? [['-R', 'y']] : [];
   const common = [...slots.options, ...reservation, ...gpuOptions(wanted, slots)];
   const needed = memoryOptions(wanted, slots);

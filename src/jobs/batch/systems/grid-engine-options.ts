@@ -12,7 +12,7 @@ import {
 import { defaultFiles, defaultOption } from './grid-engine-commands.ts';
 
 const WITHOUT_VALUE = /^-(clear|cwd|h|hard|help|notify|soft|terse|V|verify)$/;
-/** All but -binding are from Altair's Grid Engine. */
+/** Options that take several values. All except -binding exist only in Altair Grid Engine. */
 const WITH_SEVERAL_VALUES = /^-(binding|adds|mods|clears)$/;
 /**
  * Unsupported options: they create an array job, make qsub block or queue nothing, or replace the
@@ -36,7 +36,7 @@ const checkValues = ([name, ...values]: NativeOption): void => {
     refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
 };
 
-/** Throws E_USAGE. */
+/** Parses and validates the user's qsub options. Throws E_USAGE. */
 export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[] => {
   const options = parseNativeOptions("Grid Engine's qsub", texts);
   for (const option of options) {

@@ -26,18 +26,25 @@ const spoolPath = (environment: Environment, name: string): string =>
 export const jobSetting = (environment: Environment, name: string): string | undefined =>
   new RegExp(`^${name}=(.*)$`, 'm').exec(textOrEmpty(spoolPath(environment, 'config')))?.[1];
 
-/** The shepherd writes each signal into its trace before it sends it. */
+/**
+ * Whether sge_shepherd's trace file matches `line`. The shepherd logs each signal there before
+ * sending it.
+ */
 const isTraced = (environment: Environment, line: RegExp): boolean =>
   line.test(textOrEmpty(spoolPath(environment, 'trace')));
 
 /**
- * Whether s_rt has passed, at which Grid Engine sends USR1. It also sends USR1 before it suspends a job,
- * but traces that one as a notification.
+ * Whether the soft time limit (s_rt) has passed, at which point Grid Engine sends USR1. It also
+ * sends USR1 before suspending a job, but that trace line has a "notification" suffix and does not
+ * match.
  */
 const isPastSoftLimit = (environment: Environment): boolean =>
   jobIdIn(environment) !== undefined && isTraced(environment, /kill\(-\d+, USR1\)$/m);
 
-/** Whether KILL has been announced, which happens at h_rt, on qdel and on `qmod -rj`. */
+/**
+ * Whether Grid Engine has warned that it is about to send KILL. It does so at the hard time limit
+ * (h_rt), on qdel and on `qmod -rj`.
+ */
 export const isKillAnnounced = (environment: Environment): boolean =>
   isTraced(environment, /notification for delayed .* signal KILL$/m);
 
@@ -82,7 +89,10 @@ const limitSeconds = (environment: Environment): number | null => {
   return limits.length === 0 ? null : Math.min(...limits);
 };
 
-/** Null outside a job, and without a known limit. `elapsedMs` is the age of the job's processes. */
+/**
+ * The time left until the job's limit. Null outside a Grid Engine job, or if no limit is known.
+ * `elapsedMs` returns the age of the job's processes.
+ */
 const timeLeftMs = (environment: Environment, elapsedMs = (): number => 0): number | null => {
   const seconds = limitSeconds(environment);
   if (seconds === null) return null;

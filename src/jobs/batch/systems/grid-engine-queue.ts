@@ -13,14 +13,17 @@ import {
 } from './grid-engine-commands.ts';
 import { lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
-/** A name must begin with a letter or an underscore (sge_types(1)). `plainName` undoes this. */
+/**
+ * Prefixes an underscore where necessary, because a job name must start with a letter or an
+ * underscore (sge_types(1)). `plainName` undoes this.
+ */
 export const nativeName = (name: string): string => name.replace(/^(?=_*[0-9.-])/, '_');
 const plainName = (name: string): string => name.replace(/^_(?=_*[0-9.-])/, '');
 
 export interface QstatEntry {
   readonly id: string;
   readonly name: string;
-  /** The letters of qstat(1), such as `hqw` or `dr`. */
+  /** The job's state code from qstat(1), such as `hqw` or `dr`. */
   readonly letters: string;
   readonly xml: string;
 }
@@ -37,7 +40,8 @@ export const listGridEngineJobs = async ({
     letters: textIn(xml, 'state'),
     xml,
   }));
-  // An array, or a job in several queues, has several entries.
+  // Remove duplicates: qstat lists an array job, or a job that runs in several queues, more than
+  // once.
   return [...new Map(jobs.map((job) => [job.id, job])).values()];
 };
 
@@ -57,13 +61,17 @@ const inError = async (id: string): Promise<QueueWait> => {
   };
 };
 
-/** Non-consumable resources whose values are still available to `qalter -w v`. */
+/**
+ * The non-consumable resources that `qalter -w v` can evaluate, because they do not depend on a
+ * host's current load.
+ */
 const STATIC = /^([hs]_\w+|arch|hostname|qname|num_proc|\w+_total|m_(core|socket|thread))$/;
 
 /**
  * Checks whether a waiting job can ever start. `qalter -w v` simulates scheduling on an empty
- * cluster with all queues enabled. It has no load values, so it rejects every job that requests
- * one, such as mem_free. Such jobs are never reported as stuck.
+ * cluster with all queues enabled. The simulation has no load measurements, so it wrongly rejects
+ * every job that requests a load-dependent resource, such as mem_free. Such jobs are therefore
+ * never reported as stuck.
  */
 const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> => {
   const unknown = { reason: 'waiting for the scheduler', isStuck: false };

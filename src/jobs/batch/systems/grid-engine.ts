@@ -1,9 +1,10 @@
 /**
- * Grid Engine as a BatchSystem, through qsub, qstat, qdel, qalter and qconf.
+ * Implements BatchSystem for Grid Engine, using qsub, qstat, qdel, qalter and qconf.
  *
- * Options go on the command line of qsub, where they override those of sge_request(5). With `-r y`,
- * Grid Engine itself restarts a batch job whose host has failed. A batch job returns to the queue by
- * its exit status, which needs neither the qmaster nor a submit host.
+ * Options are passed on qsub's command line, where they override those of sge_request(5). With
+ * `-r y`, Grid Engine itself restarts a batch job whose host has failed. A batch job requeues
+ * itself by exiting with a special status, which works without contacting the qmaster, and on hosts
+ * that may not submit jobs.
  */
 import { dirname } from 'node:path';
 import { workingDirectory } from '../../../host/process/raw-bytes.ts';
@@ -128,7 +129,7 @@ const roomOf: BatchSystem['roomOf'] = (options) => {
   return most === undefined ? {} : { cpus: Number(most) };
 };
 
-/** These delay the first start only. */
+/** Options that delay the first start. They are omitted for replacement batch jobs. */
 const FIRST_START = /^-(a|h|hold_jid)$/;
 
 const submitCommand = (
@@ -162,7 +163,7 @@ const submit: BatchSystem['submit'] = (jobs, script, options) =>
     isRefusal: ({ details: { status, stderr = '', isTimedOut = false } }) =>
       REFUSAL_STATUSES.includes(status) && !isTimedOut && !UNANSWERED.test(stderr),
     idIn: (lines) => {
-      // A wrapper may drop -terse.
+      // Accept the verbose output too, because a site's qsub wrapper may drop -terse.
       const ids = lines.map((line) => /^(?:([0-9]+)\s*$|Your job ([0-9]+) )/.exec(line));
       const [, terse, verbose] = ids.findLast(Boolean) ?? [];
       return terse ?? verbose;
@@ -216,14 +217,16 @@ const isRequeueForbidden = async (): Promise<boolean> => {
 const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
   if (!isKillAnnounced(process.env))
     return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;
-  // After h_rt the exit status is ignored. After `qmod -rj` the job is back in the queue already.
+  // The job is being killed, so it cannot requeue itself. If the cause is the hard time limit, its
+  // exit status is ignored. If the cause is `qmod -rj`, it is already back in the queue.
   const own = await ownEntry(jobs);
   return own !== undefined && gridEngineStateOf(own) === 'waiting' ? 'requeued' : 'forbidden';
 };
 
 /**
- * RESTARTED is only 0 or 1, so the restarts are counted in the log, to which each start appends. If
- * the log cannot be read, the count is 0 and nothing is requeued.
+ * Returns shell code that requeues the batch job at most `max` times. Grid Engine's RESTARTED
+ * variable is not a counter, so each restart appends a line to the job's log, and those lines are
+ * counted. If the log cannot be read, the job is not requeued.
  */
 const requeueLine = (max: number): string =>
   [

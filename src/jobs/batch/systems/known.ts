@@ -15,19 +15,23 @@ const BY_NAME: { readonly [Name in SystemName]: BatchSystem<Name> } = {
   LSF: lsf,
 };
 
-/** In the order in which they are tried. */
+/** The batch systems, in the order in which detection tries them. */
 export const SYSTEMS: readonly BatchSystem[] = ENCLOSING_JOBS.map(({ name }) => BY_NAME[name]);
 
 export const systemNamed = (name: SystemName): BatchSystem => BY_NAME[name];
 
-/** Slurm if none is installed, so that `--dry-run` works anywhere. */
+/**
+ * Returns the system that `--batch-system` names, or else the first one installed. Falls back to
+ * Slurm, so that `--dry-run` works anywhere.
+ */
 export const chosenSystem = (flag = 'auto'): BatchSystem =>
   SYSTEMS.find(({ flagValue }) => flagValue === flag) ??
   SYSTEMS.find((system) => system.isInstalled()) ??
   slurm;
 
 /**
- * Looks up the advice by system name. The name comes from a status record, so it may be unknown.
+ * Returns the `submit` option that excludes a host in the named batch system. The name comes from a
+ * status record, so this release may not recognize it.
  */
 export const excludeHostAdviceOf = (name: string): string | undefined =>
   SYSTEMS.find((system) => system.name === name)?.excludeHostAdvice;

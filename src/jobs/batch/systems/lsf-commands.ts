@@ -3,7 +3,10 @@ import { type Environment, withoutVariables } from '../../../base/records/enviro
 import { exactEnvironment } from '../../../host/process/raw-bytes.ts';
 import { runProgram } from '../program.ts';
 
-/** These change what the commands print, or keep bsub from queueing a job and returning. */
+/**
+ * Variables to remove, because they change the commands' output, or make bsub block or queue
+ * nothing.
+ */
 const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
 
 /**

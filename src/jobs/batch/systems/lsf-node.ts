@@ -73,7 +73,8 @@ const firstQueue = async (named: string | undefined): Promise<Queue | null> => {
 
 /** The slots that one user can have on each host. Hosts without a limit are left out. */
 const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
-  // Without -X, which volclava lacks, LSF may show a group of hosts as one.
+  // Try -X first, because without it LSF may condense a host group into one row. volclava, an LSF
+  // descendant, lacks that option.
   const expanded = await runLsfCommand(['bhosts', '-w', '-X', ...hosts]).catch(onFailure(null));
   const lines = expanded ?? (await answerTo(['bhosts', '-w', ...hosts]));
   const at = lines.findIndex((line) => line.startsWith('HOST_NAME'));
@@ -84,7 +85,10 @@ const slotsOf = async (hosts: readonly string[]): Promise<number[]> => {
     .map((host) => Math.min(Number(host.get('MAX')), Number(host.get('JL/U')) || Infinity));
 };
 
-/** `options` may name the queue and the hosts. A host must have at least `least` slots. */
+/**
+ * Builds the request for a whole node with at least `least` slots. `options` may select the queue
+ * (-q) and the hosts (-m).
+ */
 export const wholeNode = async (
   options: readonly NativeOption[],
   least: number,

@@ -23,7 +23,7 @@ const WITHOUT_VALUE = /^-(ar|B|H|hl|N|Ne|r|rn|ti|ul|x)$/;
  */
 const UNSUPPORTED = /^-(I\w*|K|h|V|XF|tty|Zs|pack|json|yaml|jsdl\w*|nnodes|hostfile)$/;
 const ONE_HOST = 'span[hosts=1]';
-/** These delay the first start only. */
+/** Options that delay the first start. They are omitted for replacement batch jobs. */
 const FIRST_START = /^-(b|H|w|ti)$/;
 
 /**
@@ -60,7 +60,10 @@ const onOneHost = (options: readonly NativeOption[]): NativeOption[] => {
   return [...options.filter((option) => option !== last), ['-R', joined]];
 };
 
-/** Omits memory, because its unit, and whether it is counted per slot, depend on the site. */
+/**
+ * Returns the CPUs and GPUs that bsub arguments request. Memory is omitted, because its unit, and
+ * whether it is counted per slot, depend on the site.
+ */
 export const lsfResourcesOf = (words: readonly string[]): Partial<Resources> => {
   const options = groupOptions(words);
   const cpus = /([0-9]+)$/.exec(lastOptionValues(options, '-n')?.[0] ?? '')?.[1];
@@ -96,12 +99,14 @@ export const planLsfAllocation: BatchSystem['plan'] = async (request) => {
   const scriptOpensLog = !has('-o', '-oo');
   const options = withDefaults(typed, [
     ...(has('-rn') ? [] : [['-r'] as const]),
-    // LSF keeps the output until the batch job ends, and mails it if no file is named.
+    // The script opens its own log, because LSF withholds output until the batch job ends. -o is
+    // still needed, or LSF would mail the output.
     ...optional('-o', scriptOpensLog ? '/dev/null' : undefined),
     ...optional('-q', partition),
     ...optional('-P', account),
     ...optional('-W', timeMs && Math.ceil(timeMs / 60_000)),
-    // By default, jobs share their GPUs, and the site decides whether the number counts for each slot.
+    // Request exclusive GPUs per host. By default, jobs share their GPUs, and the site decides
+    // whether the number is per host or per slot.
     ...optional('-gpu', gpus > 0 ? `num=${gpus}/host:j_exclusive=yes` : undefined),
   ]);
   const slots = Math.max(1, least.cpus, cpus ?? 0);

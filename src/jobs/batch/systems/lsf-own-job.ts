@@ -11,8 +11,8 @@ import { runProgramSync } from '../program.ts';
 import { runLsfCommand, lsfEnvironment, limitIn } from './lsf-commands.ts';
 
 /**
- * The timeout for bhist. Both bhist and a bsub must finish between TERM and KILL, which are 10 s
- * apart by default.
+ * The timeout for bhist. Both bhist and the bsub that submits a successor must finish between TERM
+ * and KILL, which are 10 s apart by default.
  */
 const ENDING_TIMEOUT_MS = 4_000;
 const DAY_MS = 86_400_000;

@@ -1,9 +1,10 @@
 /**
- * IBM's LSF and its descendant volclava as a BatchSystem, through bsub, bjobs, bkill, bhist, bqueues,
- * bhosts and bparams.
+ * Implements BatchSystem for IBM LSF and its descendant volclava, using bsub, bjobs, bkill, bhist,
+ * bqueues, bhosts and bparams.
  *
- * With `-r`, LSF itself restarts a batch job whose host fails. In all other cases a master submits its
- * successor, because volclava cannot requeue a job by its exit status, and brequeue kills its caller.
+ * With `-r`, LSF itself restarts a batch job whose host fails. In all other cases, a master submits
+ * a successor batch job instead of requeueing its own, because volclava cannot requeue a job by its
+ * exit status, and brequeue kills its caller.
  */
 import { withoutVariables } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
@@ -73,7 +74,8 @@ export const lsf: BatchSystem<'LSF'> = {
   },
   capability: 'lsf',
   excludeHostAdvice: String.raw`--batch-option="-R \"select[hname!='HOST']\""`,
-  // The wrappers that come with Slurm have no bqueues.
+  // Check for bqueues too, because Slurm's LSF compatibility wrappers provide bsub and bjobs but
+  // not bqueues.
   isInstalled: () => ['bsub', 'bjobs', 'bqueues'].every((name) => locateHere(name).file !== null),
   plan: planLsfAllocation,
   roomOf: lsfResourcesOf,

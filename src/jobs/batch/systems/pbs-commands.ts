@@ -27,9 +27,10 @@ export const runPbsCommand = (
 ): Promise<string[]> => runProgram(command, { environment: pbsEnvironment(server), timeoutMs });
 
 /**
- * The objects in the output of `qstat -f -w` or `pbsnodes -a`, by their names. With -w, qstat prints
- * each attribute on one line, whatever its value holds (prt_attr in qstat.c). A limit has a line for each
- * user, group or project, and these are joined with commas.
+ * Parses the output of `qstat -f -w` or `pbsnodes -a` into the attributes of each job, queue,
+ * server or node, keyed by name. With -w, qstat never wraps an attribute over several lines
+ * (prt_attr in qstat.c). A limit attribute is repeated for each user, group or project, and its
+ * values are joined with commas.
  */
 export const parsePbsObjects = (lines: readonly string[]): Map<string, PbsAttributes> => {
   const objects = new Map<string, PbsAttributes>();
@@ -51,7 +52,10 @@ export const parsePbsObjects = (lines: readonly string[]): Map<string, PbsAttrib
 export const addressOf = (id: string, server: string | undefined): string =>
   server === undefined ? id : `${id}@${server}`;
 
-/** The commands exit with the low byte of the error's number: PBSE_UNKJOBID and PBSE_HISTJOBID. */
+/**
+ * The exit statuses for an unknown job (PBSE_UNKJOBID) and a finished one (PBSE_HISTJOBID). PBS
+ * commands exit with the low byte of the error number.
+ */
 const ENDED_STATUSES: ReadonlySet<unknown> = new Set([15_001 % 256, 15_139 % 256]);
 const ENDED = /Unknown Job Id|Job has finished/;
 

@@ -30,8 +30,9 @@ const routesOf = (name: string, queues: Objects): string[] => {
 };
 
 /**
- * Whether the host matches the chunk's string and boolean resources. Some sites tie hosts to queues
- * through a custom resource, such as `Qlist`, in default_chunk.
+ * Whether the host provides the string and boolean resources in `chunk`, which is PBS's term for a
+ * per-host request. Some sites tie hosts to queues through a custom resource, such as `Qlist`, in
+ * default_chunk.
  */
 const offers = (host: PbsAttributes, chunk: PbsAttributes): boolean =>
   [...chunk].every(([resource, value]) => {
@@ -46,7 +47,10 @@ const defaultChunkOf = (queue: PbsAttributes = new Map()): [string, string][] =>
     return resource === undefined ? [] : [[resource, value]];
   });
 
-/** A user's own limit replaces the generic one for users (check_max_user_res in limits.cpp). */
+/**
+ * Extracts the amounts that apply to `user` from a PBS limit attribute. A limit for that specific
+ * user overrides the generic per-user limit (check_max_user_res in PBS's limits.cpp).
+ */
 const amountsFor = (user: string, limits: string): string[] => {
   const entries = [...limits.matchAll(/\[([ugpo]:[^=\]]+)=(\w+)\]/g)];
   const ownEntity = entries.some(([, entity]) => entity === `u:${user}`) ? user : 'PBS_GENERIC';

@@ -1,6 +1,7 @@
 /**
- * The arguments of qsub. They go on its command line, where no text needs quoting. A submission
- * stores each option as one word with its value, such as `-qlong`.
+ * Builds the arguments of PBS's qsub. They are passed on the command line rather than as #PBS
+ * lines, so they need no quoting. Each option is stored as one string together with its value, such
+ * as `-qlong`.
  */
 import type { Resources } from '../../../base/records/items/needs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -21,9 +22,9 @@ export const VARIABLES = {
   threads: 'flockstep_threads',
 } as const;
 
-/** From GETOPT_ARGS in qsub_sup.c. */
+/** The qsub options that take a value, according to GETOPT_ARGS in OpenPBS's qsub_sup.c. */
 const WITH_VALUE = /^-[aAcCejJklmMNopPqrRSuvW]$/;
-/** The items of a list, in which quotes and a backslash protect a comma. */
+/** Matches one element of a comma-separated list. Quoted or escaped commas are not separators. */
 const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
 /**
  * In the value of -W, a comma is a separator only if it is followed by `name=`
@@ -31,9 +32,11 @@ const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
  */
 const NEXT_ATTRIBUTE = /,(?=\s*\w+\s*=)/;
 const REFUSED = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
-/** qsub rejects these in combination with `select`, so they are moved into the `select` chunk. */
+/**
+ * Per-host resources. qsub rejects them alongside `-l select`, so they are moved into its value.
+ */
 const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
-/** These delay the first start only. */
+/** Options that delay the start. They are omitted when submitting a replacement for a batch job. */
 const FIRST_START = /^(-[ah]|-Wdepend=)/;
 
 /** Splits the text into one word per option. A list is expanded into one option per element. */
@@ -117,7 +120,7 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
     // The script opens its own log, because PBS keeps the output on the node until the batch job
     // ends.
     '-o/dev/null',
-    // Under the default of 077, nobody else could read the results.
+    // With PBS's default umask of 077, other users could not read the results.
     `-Wumask=${process.umask().toString(8).padStart(4, '0')}`,
     ...(account === undefined ? [] : [`-A${account}`]),
     ...(timeMs === undefined ? [] : [`-lwalltime=${walltimeText(Math.ceil(timeMs / 1000))}`]),
@@ -139,7 +142,7 @@ export const pbsResourcesOf = (options: readonly string[]): Partial<Resources> =
   return Object.fromEntries(Object.entries(room).filter(([resource]) => resource !== 'cpus'));
 };
 
-/** The names of the variables that options set. */
+/** The names of the variables that the -v options set. */
 export const variablesSetBy = (options: readonly string[]): string[] =>
   valuesOf(options, '-v').flatMap((each) => /^([^=]+)=/.exec(each)?.[1] ?? []);
 
@@ -150,7 +153,7 @@ export const pbsSubmitCommand = (
 ): string[] => {
   const kept = isReplacement ? options.filter((each) => !FIRST_START.test(each)) : options;
   const walltime = parsePbsTime(valueOf(kept, '-lwalltime='));
-  // qsub takes only the last -v and the last list of dependencies.
+  // Merge repeated options, because qsub uses only the last -v and the last dependency list.
   const variables = [
     ...valuesOf(kept, '-v'),
     ...(walltime === null ? [] : [`${VARIABLES.walltime}=${walltime}`]),

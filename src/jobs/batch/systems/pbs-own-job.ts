@@ -37,9 +37,9 @@ export const isPbsJobCancelled = async (jobs: BatchJobs): Promise<boolean> => {
 };
 
 /**
- * Only operators may use qrerun (req_rerun.c), so this merely checks whether an operator or the
- * scheduler has already requeued the job, which sends it TERM. If the query fails, a successor is
- * submitted, which at worst finds nothing to do.
+ * Checks whether an operator or the scheduler has already requeued this batch job. The master
+ * cannot requeue it, because only operators may use qrerun (req_rerun.c). If the query fails, the
+ * result is `forbidden`, so the caller submits a replacement, which at worst finds nothing to do.
  */
 export const checkPbsRequeue = async (jobs: BatchJobs): Promise<Requeue> => {
   const job = await ownJob(jobs).catch(onFailure(undefined));

@@ -20,13 +20,19 @@ import {
 import { batchError, REQUEST_TIMEOUT_MS, lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
 export const JOB_ID = /^[0-9]+(\.[\w.-]+)?$/;
-/** JOB_SUBSTATE_RERUN to JOB_SUBSTATE_RERUN3 in job.h. */
+/**
+ * The substates of a job that is being requeued: JOB_SUBSTATE_RERUN to JOB_SUBSTATE_RERUN3 in PBS's
+ * job.h.
+ */
 const RERUN_SUBSTATE = /^6[0-3]$/;
 
 export const isRerun = (job: PbsAttributes): boolean =>
   RERUN_SUBSTATE.test(job.get('substate') ?? '');
 
-/** After qdel, a job stays in state R until its processes end. Only its comment changes (req_delete.c). */
+/**
+ * Returns the user who deleted the job, if any. After qdel, a job stays in state R until its
+ * processes exit, and only its comment shows the deletion (req_delete.c).
+ */
 export const deleterOf = (job: PbsAttributes): string | undefined =>
   / and terminated by (\S+)$/.exec(job.get('comment') ?? '')?.[1];
 
@@ -84,7 +90,10 @@ const select = async ({ cluster }: BatchJobs, filter: readonly string[]): Promis
   return lines.filter((line) => JOB_ID.test(line));
 };
 
-/** Without query_other_jobs, the server leaves out the jobs of others and reports no error. */
+/**
+ * Throws if the batch jobs belong to another user and PBS hides them. Unless query_other_jobs is
+ * set, the server silently omits other users' jobs.
+ */
 const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await runPbsCommand(
@@ -139,7 +148,8 @@ export const cancelPbsJobs: BatchSystem['cancel'] = async ({ cluster }, ids) => 
       return;
     } catch (error) {
       ignoreFailure(error);
-      // qdel also fails for a job that has ended, and then may not mention the others.
+      // qdel also fails if one of the jobs has already ended, and its output may not cover the
+      // other jobs. Query which ones still need deleting.
       const live = [...(await liveJobs(left, cluster))];
       left = live.filter(([, job]) => pbsStateOf(job) !== 'ending').map(([id]) => id);
       if (left.length > 0 && force.length > 0) throw error;

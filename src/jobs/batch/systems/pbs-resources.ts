@@ -112,7 +112,8 @@ export const chunksFor = async (
     ...room,
   };
   const destination = await destinationOf(server, queue, given);
-  // A hook of the site may choose another queue for a job that is too large for the default one.
+  // A site-specific PBS hook may move a job that is too large for the default queue to another
+  // queue.
   const mayMove =
     queue === '' &&
     destination.hosts.every((host) => describeResourceShortage(sizeOf(host), needs) !== null);

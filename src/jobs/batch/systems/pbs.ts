@@ -21,7 +21,10 @@ import {
 import { isPbsJobCancelled, ownPbsJobId, checkPbsRequeue, pbsJob } from './pbs-own-job.ts';
 import { cancelPbsJobs, JOB_ID, readPbsQueue, readPbsUserQueue } from './pbs-queue.ts';
 
-/** PBS_DPREFIX would turn comments of the script into directives. The others describe a running job. */
+/**
+ * Variables that must not be passed to a new batch job. PBS_DPREFIX could turn comments in the
+ * script into directives, and the others describe the batch job that this process runs in.
+ */
 const NOT_EXPORTED = /^PBS_(DPREFIX|JOB\w+|ARRAY_\w+|NODEFILE|ACCOUNT|WALLTIME)$/;
 
 /**
@@ -41,7 +44,10 @@ const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessE
   return { ...Object.fromEntries(kept), ...(threads && { [VARIABLES.threads]: threads }) };
 };
 
-/** After PBSE_SYSTEM or PBSE_PROTOCOL, the server may still have queued the batch job (int_rdrpy.c). */
+/**
+ * The exit statuses of qsub after which the server may still have queued the batch job: none at
+ * all, PBSE_SYSTEM and PBSE_PROTOCOL (int_rdrpy.c).
+ */
 const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 15_031 % 256]);
 
 const isRefusal = ({ message, details }: FlockstepError): boolean =>
@@ -76,7 +82,10 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
   });
 };
 
-/** NCPUS decides the number of workers (jobs/site/cpus.ts). */
+/**
+ * Shell code for the start of the batch script. It corrects NCPUS, because that determines the
+ * number of workers (jobs/site/cpus.ts).
+ */
 const PREAMBLE = `# PBS has started a login shell, and has set OMP_NUM_THREADS to the processors of the batch job.
 export PATH="\${PBS_O_PATH:-$PATH}" OMP_NUM_THREADS="\${${VARIABLES.threads}:-}"
 [ -n "$OMP_NUM_THREADS" ] || unset OMP_NUM_THREADS

@@ -16,7 +16,10 @@ const INTERFERING_VARIABLES = [
   /^SLURM_(CLUSTERS|TIME_FORMAT|EXIT_ERROR)$/,
   /^SBATCH_(CLUSTERS|DEBUG|ERROR|WAIT|ARRAY_INX)$/,
 ];
-/** Variables that describe a running job. A batch job submitted from it would inherit them. */
+/**
+ * Variables that describe the enclosing Slurm job. They are removed so that a batch job submitted
+ * from inside it does not inherit them.
+ */
 const JOB_VARIABLES = /^SLURMD?_(?!CONF|JWT$)/;
 
 export const slurmEnvironment = (environment: Environment): NodeJS.ProcessEnv => {
@@ -54,7 +57,9 @@ export const scontrolShow = (cluster: string | undefined, ...what: string[]): Pr
 export const fieldIn = (line: string, name: string): string | undefined =>
   new RegExp(`(?:^| )${name}=(\\S+)`).exec(line)?.[1];
 
-/** The words of one setting of slurm.conf, or null if scontrol does not show it. */
+/**
+ * Returns the comma-separated values of a slurm.conf setting, or null if scontrol does not show it.
+ */
 export const settingOf = async (
   name: string,
   cluster: string | undefined,
@@ -72,7 +77,7 @@ export interface NodeGroup {
   readonly minutesMax: number;
   readonly cpus: number;
   readonly megabytes: number;
-  /** In Slurm's short form, as n[1-4]. */
+  /** The host names in Slurm's range notation, such as n[1-4]. */
   readonly hosts: string;
 }
 

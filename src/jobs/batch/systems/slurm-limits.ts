@@ -77,7 +77,9 @@ export const exceededResources = async (
     const ofQos = limitsIn(
       records.filter((line) => names.some((name) => line.startsWith(`QOS=${name}(`))),
     );
-    // A QOS overrides the associations. Which of two QOS prevails is not shown, so the larger limit counts.
+    // A QOS limit overrides the limits of the user and the account (Slurm's associations). Slurm
+    // does not show whether the job's or the partition's QOS takes precedence, so use the larger
+    // limit.
     if (ofQos.length > 0) return Math.max(...ofQos);
     // Per-job limits are read only from the user's association, which already inherits or overrides
     // the account's.

@@ -27,7 +27,10 @@ interface LimitedGroup extends NodeGroup {
 const firstHostOf = ({ hosts }: NodeGroup): string =>
   hosts.replaceAll(/\[(\d+)[^\]]*\]/g, '$1').replace(/,.*/, '');
 
-/** A setting of the partition replaces that of the site (_valid_pn_min_mem in job_mgr.c). */
+/**
+ * Adds the memory limit and default to each group of nodes. A partition's setting overrides the
+ * site-wide one (_valid_pn_min_mem in Slurm's job_mgr.c).
+ */
 const withLimits = async (
   groups: readonly NodeGroup[],
   cluster: string | undefined,
@@ -93,7 +96,7 @@ const forAllMemory = (
   const small = usable.filter((group) => !fitting.includes(group)).map(({ hosts }) => hosts);
   if (small.length === 0) return [['--mem=0'], ...byNumber];
   const excluded = sbatchOptionValue(options, 'exclude');
-  // A value with a slash is a file, and not a list.
+  // An --exclude value with a slash names a file, so hosts cannot be appended to it.
   if (excluded?.includes('/')) return byNumber;
   const hosts = [...new Set([excluded ?? [], small].flat())];
   return [['--mem=0', `--exclude=${hosts.join()}`], ...byNumber];
@@ -121,8 +124,8 @@ export const memoryRequests = async (
   const usable = await withLimits(chosen, cluster);
   if (usable.length === 0) return needed === 0 ? [['--mem=0'], []] : [exactly(wanted)];
   const most = Math.max(...usable.map((group) => group.allowedMegabytes));
-  // Request it anyway. Slurm will report that no node fits, unless the site redirects the batch job
-  // to another partition.
+  // No node has enough memory, but request it anyway. Slurm will report that no node fits, unless
+  // the site redirects the batch job to another partition.
   if (most < needed) return [exactly(needed)];
   if (!isWholeNode(options))
     return wanted < most ? [exactly(wanted)] : forAllMemory(options, usable, needed);

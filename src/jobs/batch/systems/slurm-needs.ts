@@ -17,7 +17,7 @@ import {
 const MEMORY_OPTIONS = ['mem', 'mem-per-cpu', 'mem-per-gpu'];
 /** With these options, the number of CPUs depends on the node. */
 const OPEN_ENDED = ['cpus-per-gpu', 'tres-per-task', 'ntasks-per-gpu', 'ntasks-per-socket'];
-/** The variables that stand for options about memory and GPUs (sbatch/opt.c). */
+/** Environment variables that sbatch reads as memory or GPU options (sbatch/opt.c). */
 const VARIABLES = {
   SBATCH_MEM_PER_NODE: 'mem',
   SBATCH_MEM_PER_CPU: 'mem-per-cpu',
@@ -57,7 +57,10 @@ const cpusIn = (options: readonly string[]): number | undefined => {
   return isCounted && !isOpen ? cpusAsked(options) : undefined;
 };
 
-/** Sums a list such as "a100:2,1". An entry that ends with its type is one GPU. */
+/**
+ * Counts the GPUs in a list such as "a100:2,1". An entry without a count, such as "a100", means one
+ * GPU.
+ */
 const sumOf = (entries: readonly string[] = []): number | undefined =>
   entries.reduce((sum, entry) => sum + Number(/(?:^|:)(\d+)$/.exec(entry)?.[1] ?? 1), 0) ||
   undefined;
@@ -119,8 +122,9 @@ const forCpus = (options: readonly string[], least: Resources): string[] => {
 };
 
 /**
- * sbatch uses only the last --gres, so the added one includes the user's value. --gres=none turns
- * this off, for sites that do not manage GPUs.
+ * Returns a --gres option that requests `count` GPUs, unless the user has already requested GPUs.
+ * It includes the user's own --gres value, because sbatch uses only the last one. With --gres=none,
+ * which suits sites that do not manage GPUs, nothing is added.
  */
 const forGpus = (options: readonly string[], count: number): string[] => {
   const gres = sbatchOptionValue(options, 'gres');

@@ -50,11 +50,11 @@ const KNOWN: Readonly<Record<string, readonly [shortest: string, letter?: string
   wrap: ['wr'],
 };
 
-/** A letter that takes no value, with more letters after it. */
+/** Matches grouped short options: a flag that takes no value, followed by more letters. */
 const GROUP = /^-([hHOQsvVW])([A-Za-z].*)$/s;
 
 export interface SbatchOption {
-  /** The full name of a known option, and otherwise empty. */
+  /** The option's full name, or an empty string if it is not in KNOWN. */
   readonly name: string;
   readonly value: string;
 }
@@ -71,7 +71,7 @@ export const parseSbatchOption = (word: string): SbatchOption => {
   return { name, value };
 };
 
-/** The value of the last such option, which is the one that sbatch uses. */
+/** Returns the value of the option `name`. As in sbatch, the last occurrence wins. */
 export const sbatchOptionValue = (options: readonly string[], name: string): string | undefined =>
   options.map(parseSbatchOption).findLast((option) => option.name === name)?.value;
 

@@ -75,12 +75,13 @@ const queryOf = (environment: Environment): string[] => [
   '--format=%A %T %L',
 ];
 
-/** The state of the enclosing job in squeue's answer, and the time that it has left. */
+/** Extracts the enclosing job's state and remaining time from squeue's output. */
 const ownJobIn = (
   answer: readonly string[],
   environment: Environment,
 ): Record<'state' | 'left', string | undefined> => {
-  // One element of an array has the id of the array, for which squeue lists all elements.
+  // There may be several rows. One task of a job array shares the array's id, and squeue lists all
+  // tasks for that id.
   const rows = answer.map((line) => line.trim().split(' '));
   const [, state, left] = rows.find(([id]) => id === environment['SLURM_JOB_ID']) ?? [];
   return { state, left };
@@ -135,7 +136,7 @@ const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
 const WARNING_MS = { min: 30_000, max: 15 * 60_000 };
 
 /**
- * Whether slurmstepd started this process, in which case it set this variable (task.c). slurmstepd
+ * Whether this process runs under slurmstepd, which sets SLURMD_NODENAME (task.c). slurmstepd
  * signals only processes that it started.
  */
 const isInSlurmStep = (environment: Environment): boolean =>

@@ -103,10 +103,12 @@ export type PendingDiagnosis = Pick<BatchJob, 'isStuck' | 'remedy'>;
 
 export interface PendingSlurmJob {
   readonly reason: string;
-  /** Separated by commas. */
+  /** The job's partitions, separated by commas. */
   readonly partitions: string;
   readonly cluster: string | undefined;
-  /** The number of one batch job that waits for this reason. */
+  /**
+   * The Slurm job number. If several batch jobs are pending for the same reason, any one of them.
+   */
   readonly number: string;
 }
 

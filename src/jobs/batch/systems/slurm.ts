@@ -38,8 +38,9 @@ const OUTPUT = '--output=';
  */
 const TAIL_BYTES = 2048;
 /**
- * The first is from OverMemoryKill (jobacct_gather.c, job_mem_limit.c). The second is from a cgroup
- * (task_cgroup_memory.c), where older versions write a hyphen.
+ * Slurm's two out-of-memory messages. The first comes from OverMemoryKill (jobacct_gather.c,
+ * job_mem_limit.c). The second comes from the cgroup plugin (task_cgroup_memory.c), whose older
+ * versions write "oom-kill" instead of "oom_kill".
  */
 const OUT_OF_MEMORY = /exceeded (?:job |virtual )?memory limit|Detected \d+ oom[-_]kill event/i;
 
@@ -86,7 +87,7 @@ const submitCommand = (
   // Slurm accepts only one dependency list, and it cannot be extended if it uses `?` (any of) or is
   // a bare job id.
   const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
-  // A batch job can wait only for those of its own cluster.
+  // A batch job can depend only on batch jobs in the same cluster.
   const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
   const conditions = awaited && [typed ?? [], `afterany:${awaited[1].join(':')}`].flat();
   return [
@@ -102,7 +103,10 @@ const submitCommand = (
   ];
 };
 
-/** Sites print notices around the id, and their wrappers may drop --parsable. */
+/**
+ * Finds the new job's number and cluster in sbatch's output. Sites may print notices around them,
+ * and a site's sbatch wrapper may drop --parsable.
+ */
 const addressIn = (lines: readonly string[]): JobAddress | undefined => {
   const pattern = /^(?:Submitted batch job )?([0-9]{1,20})(?:(?:;| on cluster )([\w.-]{1,40}))?$/;
   const [, number, cluster] =
@@ -163,7 +167,7 @@ const cancelOn = async (
   });
 };
 
-/** The lines of squeue about the user's batch jobs, each with the cluster that it is from. */
+/** Runs squeue for the user's batch jobs, and returns each output line with its cluster. */
 const rowsOf = async (
   jobs: BatchJobs,
   words: readonly string[],

@@ -3,9 +3,9 @@
  * either the user's own path, or a directory of another job's results, which is created before the
  * first command and removed when the master exits.
  *
- * Guarantee: an attempt counts only if a check after it finishes shows that the files still match
- * the version in the item's key. Commands that finish at about the same time share one check, and
- * checks take at most a tenth of the elapsed time.
+ * Guarantee: after each attempt, the files are compared with the version for which its item was
+ * created (versions.ts), and the attempt counts only if they match. Commands that finish at about
+ * the same time share one check, and checks take at most a tenth of the elapsed time.
  */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';

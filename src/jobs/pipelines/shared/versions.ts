@@ -1,10 +1,11 @@
 /**
- * Fixes the version of each `--with` input for a selection, and includes it in the items' keys as a
- * tag (a digest of all the versions).
+ * Pins the version of each `--with` input for the duration of a selection. A digest of all these
+ * versions, called the tag, forms the end of each item's key, so changing a `--with` input yields
+ * new items.
  *
  * The first master to determine the versions stores them, and the others use that record. A
- * selection therefore never contains the same input twice, even if a file changes before another
- * master joins.
+ * selection therefore never contains the same input under two tags, even if a file changes before
+ * another master joins.
  */
 import { hash } from 'node:crypto';
 import { openCoordinationForReading } from '../../../host/fs/open.ts';
@@ -58,8 +59,8 @@ export const tagOf = ({ with: shared = [] }: SharedVersions): string | null => {
 };
 
 /**
- * Gives the input a key that ends with the tag. Items that are not files also get an origin, so
- * that a new result supersedes those for other versions of the `--with` inputs.
+ * Gives the input a key that ends with the tag. Also ensures that it has an `origin`, the name that
+ * links the versions of one input, so that its result supersedes those for other tags.
  */
 export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null): FoundInput => {
   if (input.isFinished === true) return input;
@@ -94,7 +95,10 @@ export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): Entere
   },
 });
 
-/** The last version of a path that a run has stored under this name, with its files. */
+/**
+ * Finds the most recently stored version of the `--with` path with this name, and its list of
+ * files. Null if there is none.
+ */
 const earlierVersion = async (
   { name }: Shared,
   { directory: root }: ScanContext,

@@ -1,4 +1,7 @@
-/** Reconstructs an exploration's bugs by reading its whole coverage log. */
+/**
+ * Reconstructs an exploration's bugs by reading its whole coverage log, the append-only record of
+ * the inputs that it has kept.
+ */
 import { entriesOf } from '../../../runner/explore/log.ts';
 import {
   isFixed,
@@ -39,8 +42,8 @@ export interface Bug extends Pick<BugState, 'kind' | 'type' | 'frames' | 'isChec
 }
 
 /**
- * Returns the bug's report. Skips inputs that now trigger a different bug, because their reports
- * describe that bug.
+ * Returns the path of the bug's crash report. Skips inputs that now trigger a different bug,
+ * because their reports describe that bug.
  */
 export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
   [smallest, ...inputs].find(({ bug, reportPath }) => bug === id && reportPath !== null)
@@ -49,7 +52,10 @@ export const reportPathOf = ({ id, smallest, inputs }: Bug): string | null =>
 export interface Bugs {
   /** Oldest first. */
   readonly bugs: readonly Bug[];
-  /** The coverage build of the last run. Null if there was none, or if the log is in format 4. */
+  /**
+   * The coverage build of the last run. Null if there was none, or if the log is in storage format
+   * 4, which does not record it.
+   */
   readonly build: CoverageBuild | null;
 }
 
@@ -57,8 +63,8 @@ interface Collected {
   readonly foundAt: number;
   readonly inputs: Set<FindingInput>;
   /**
-   * The fallback classification, by signal, for findings stored in format 4, which has no bug
-   * states.
+   * The fallback classification, by signal. Used for logs in storage format 4, which do not record
+   * bugs.
    */
   readonly bySignal: FindingGroup;
 }

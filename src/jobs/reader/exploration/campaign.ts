@@ -1,4 +1,7 @@
-/** Reads an exploration's findings and coverage history from its whole coverage log. */
+/**
+ * Reads an exploration's findings and coverage history from its whole coverage log, the append-only
+ * record of the inputs that it has kept.
+ */
 import { entriesOf } from '../../../runner/explore/log.ts';
 import { idOf, signalGroupOf } from '../../../runner/explore/rules/bug-table.ts';
 import {
@@ -75,7 +78,10 @@ export const findingsOf = async ({ ports, view }: JobReader): Promise<FindingInp
 
 type Columns = Record<'at' | 'edges' | 'findings', number[]>;
 
-/** The moments at which the edges or the findings changed, and the final counts. */
+/**
+ * Returns a time series of the edge and finding counts, with a point for each change, and the final
+ * numbers of kept, discarded and imported inputs.
+ */
 export const coverageHistory = async ({
   ports,
   view,

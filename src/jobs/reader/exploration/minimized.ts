@@ -24,7 +24,10 @@ export const minimizedPath = (output: string, { id }: Bug, build: CoverageBuild 
     `minimized${build?.extension === undefined ? '' : `.${build.extension}`}`,
   );
 
-/** The smallest kept input: its copy in crashes/ or hangs/, or else the stored file. */
+/**
+ * The path of the bug's smallest input: its copy in crashes/ or hangs/ or, if that is missing, the
+ * file in the content store.
+ */
 export const keptPathOf = (output: string, { smallest }: Bug): string => {
   const copy = join(output, smallest.path);
   const stored = join(output, outputLayout.file(smallest.item));

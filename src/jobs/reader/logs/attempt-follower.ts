@@ -14,11 +14,15 @@ import { entryOf, executionEntryOf, incarnationOf, listLogs, type LogEntry } fro
 import { LogTail } from './log-tail.ts';
 
 /**
- * How long output may take to reach the server. Releases that predate `--with` keep the log open,
- * and Linux writes dirty pages back within 35 s.
+ * How long logged output may take to reach the file server. Masters of older releases keep the log
+ * open, so their output may stay in the page cache until Linux writes it back, which takes up to 35
+ * s.
  */
 const WRITE_BACK_MS = 45_000;
-/** A master collects records for up to 1.25 s before it writes them. */
+/**
+ * The minimum time to wait for an attempt's log records. A master buffers them for up to 1.25 s
+ * before writing them.
+ */
 const WRITE_MS = 3_000;
 
 export type FollowedEntry = LogEntry & { readonly isContinued?: true };
@@ -53,7 +57,7 @@ export class AttemptFollower {
   private readonly attempts = new Map<number, Attempt>();
   /** The readers that scan for the start records of attempts, by log file name. */
   private readonly searches = new Map<string, LogTail>();
-  /** The last token that is accounted for. Null before the first read. */
+  /** The item's highest lease token as of the previous read. Null before the first read. */
   private grants: number | null = null;
   private files: readonly string[] = [];
   /** The attempt whose output is currently being shown, if any. */
@@ -114,8 +118,9 @@ export class AttemptFollower {
   }
 
   /**
-   * Finds the start records of new attempts. Scans all logs only if a token's holder is unknown,
-   * because of a ledger snapshot or a cancellation.
+   * Finds the start records of new attempts. Normally only the log of the attempt's master is
+   * searched. All logs are searched if that master is unknown, which can happen after a ledger
+   * snapshot or a cancellation.
    */
   private search({ state, alive }: ItemObservation): void {
     const isFirst = this.grants === null;

@@ -83,10 +83,11 @@ const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
 };
 
 /**
- * Takes the line from the record, or from the end of the separate file that holds a long output.
+ * Reads a result's last line from its record or, if the output is long, from the end of the
+ * separate file that holds it.
  */
 export class LastLines {
-  /** Whether a line was taken as empty because its file could not be opened. */
+  /** Whether any line was reported as empty because its file could not be read. */
   hasMissedFile = false;
   private readonly root: string;
   private readonly readsFiles: boolean;
@@ -186,7 +187,7 @@ const recordsOf = function* ({ output, epoch, items }: Failures): Generator<Resu
 
 export interface FailureMessage {
   readonly message: string;
-  /** The values of the item, which the message may repeat. */
+  /** The item's column values, which may appear in the message. */
   readonly values: readonly string[];
 }
 

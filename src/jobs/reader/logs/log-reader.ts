@@ -1,11 +1,13 @@
 /**
- * Reads the logs of all masters of one epoch, and finds the executions of an item.
+ * Reads the logs of all of a job's masters, and finds the executions of an item's command.
  *
- * Guarantee: every complete record is found, whatever surrounds it. A damaged line is reported with
- * its file and number, except a last line without a newline, which is being written or was cut off
- * by its master's death. Memory is bounded by the number of matching executions, not by their
- * output. Not guaranteed: that all output was logged (see `truncated` in the end record), or that a
- * growing log is read to its last byte.
+ * Guarantee: every complete record is found, even between damaged lines. A damaged line is reported
+ * with its file and line number. A last line without a newline is ignored, because it is still
+ * being written or its master died while writing it. Memory use depends on the number of matching
+ * executions, not on the size of their output.
+ *
+ * Not guaranteed: that all output was logged (see `truncated` in the end record), or that a growing
+ * log is read to its last byte.
  */
 import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import { withStoreError } from '../../../base/errors/errors.ts';
@@ -83,7 +85,7 @@ interface Execution {
   readonly ranges: readonly ByteRange[];
 }
 
-/** The parts to search, by the name of the log. */
+/** The byte ranges to search, by log file name. */
 type Parts = ReadonlyMap<string, readonly ByteRange[]>;
 
 const WHOLE: readonly ByteRange[] = [{ from: 0, to: Infinity }];
@@ -104,7 +106,8 @@ function* extractFrom(
         found.push({ file, offset, start: record, ranges });
     }
   }
-  // Opening a log for each execution would cost a request to a file server.
+  // Keep the logs open, because reopening one for each execution would cost a request to the file
+  // server.
   const descriptors = new Map<string, number>();
   try {
     for (const execution of arrange(found)) {
@@ -171,7 +174,10 @@ const sizeOf = (path: string): number => withStoreError('read', path, () => stat
  */
 const CACHED_INDEX_BYTES_MAX = 32 * 1024 * 1024;
 
-/** Reads single items through the indexes of the logs. It reports only damage in the parts it reads. */
+/**
+ * Reads individual items' records, using the index file of each log to skip the rest. Damage is
+ * reported only in the parts that are read.
+ */
 export class IndexedLogs {
   private readonly logs: string;
   private readonly cachedLines = new Map<string, readonly Line[]>();
@@ -256,8 +262,8 @@ export class IndexedLogs {
   }
 
   /**
-   * Checks that the indexed ranges contain exactly lines of this item. False if the log was
-   * modified after it was indexed.
+   * Checks that the indexed ranges consist entirely of complete lines for this item. They may not
+   * if the log was modified after it was indexed.
    */
   private holds(file: string, ranges: readonly ByteRange[], item: string): boolean {
     let left = ranges.reduce((sum, { from, to }) => sum + to - from, 0);
@@ -331,7 +337,10 @@ export const listLogs = (path: string): string[] =>
 const openLog = (path: string): number =>
   withStoreError('open', path, () => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
 
-/** Yields the lines of each range, without the text after its last newline. `opened` stays open. */
+/**
+ * Yields the complete lines in each byte range. If the caller passes a file descriptor in `opened`,
+ * it is used and left open.
+ */
 export function* readLines(
   path: string,
   ranges: readonly ByteRange[],

@@ -14,7 +14,10 @@ export class LogTail {
   private readonly item: string;
   /** The offset after the last line that was read. */
   private offset: number;
-  /** False once lines have been read. */
+  /**
+   * Whether to use the log's index to skip other items' records. It is needed only until the first
+   * lines have been read.
+   */
   private usesIndex = true;
 
   constructor(path: string, item: string, offset = 0) {

@@ -34,7 +34,10 @@ class LongStream {
   private position: number;
   /** The file that the last bytes came from. */
   private path: string | null = null;
-  /** Undefined until the record of the attempt is found. */
+  /**
+   * The stream's path in `files/`, or null if that file is missing or damaged. Undefined until the
+   * attempt's result record is found.
+   */
   private stored: string | null | undefined;
   private records: ResultRecords | undefined;
 
@@ -44,7 +47,10 @@ class LongStream {
     this.position = first.offset;
   }
 
-  /** A file may lag behind the log, so this also yields what earlier calls could not read. */
+  /**
+   * Yields the output up to the end of `reference`. The file may lag behind the log, so this
+   * includes any bytes that earlier calls could not read yet.
+   */
   async *readUpTo(reference = this.last): AsyncIterable<Output> {
     this.last = reference;
     const { stream, at, offset, length } = reference;

@@ -26,8 +26,8 @@ const isCurrent = async (
 ): Promise<boolean> => {
   const { selection } = await lastSelection(directory, epoch);
   if (selection === 0) return true;
-  // A selection is numbered after its first view, and masters run only selected items. The item is
-  // therefore current if a member of that view or a later one ran it.
+  // A selection's number is that of the view in which it started, and masters run only selected
+  // items. The item is therefore current if a member of that view or a later one ran it.
   const latest = latestViewNumber(directory.listFresh(layout.views) ?? []);
   for (let view = selection; view <= latest; view++) {
     const opened = readRecordOnce(directory, layout.view(view), VIEW);
@@ -50,8 +50,8 @@ export const findStarted = async (
   const [found, ...more] = findAmong([...started], query);
   if (found === undefined || more.length > 0) return null;
   const { item, state } = found;
-  // Such a query could match an input path, item number or values. Those take precedence over a
-  // base name, and are not in the logs.
+  // A query with `/`, `#` or `=` could match another item's input path, number or values. Such
+  // matches take precedence over a partial name, and only the ledger has that data.
   if (state.name !== query && /[/#=]/.test(query)) return null;
   if (state.name !== query && item.startsWith(query)) return /^\d+$/.test(query) ? null : item;
   try {

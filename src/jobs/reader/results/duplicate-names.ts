@@ -1,7 +1,8 @@
 /**
  * Computes the properties of result rows that depend on other rows ("marks"): that an input file
- * has a newer version, or that different files share a name. Only rows with the same name or origin
- * (the input's full path within the job) are compared; hashes are used to find them.
+ * has a newer version, or that different files share a name. A file's origin is the name of its
+ * input directory followed by its path within that directory. Only rows with the same name or
+ * origin are compared, and hashes are used to find them.
  */
 import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
 import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
@@ -13,15 +14,18 @@ export interface RowMarks {
   /** The items whose input file has a newer version. */
   readonly superseded: readonly string[];
   /**
-   * Items that are still selected, but are not the latest version of a watched file or of a name
-   * that a program published.
+   * Items that are still selected although they have a newer version, because a --watch file was
+   * rewritten or a program published the same item name again.
    */
   readonly rewritten: readonly string[];
   /** The names that are shared by files with different origins. */
   readonly sharedNames: readonly string[];
 }
 
-/** A superseded result whose successor has not begun. */
+/**
+ * A result for an old version of an input, and the item for the new version, which has not started
+ * yet.
+ */
 export interface Awaiting {
   readonly item: string;
   readonly successor: string;

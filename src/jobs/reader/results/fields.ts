@@ -76,7 +76,8 @@ const collect = (object: TaggedObject, prefix: string, found: Map<string, Result
       collect(value, `${path}.`, found);
       continue;
     }
-    // The key "a.b" and the key "b" inside "a" have the same path.
+    // Add a suffix to duplicate names. For example, {"a.b": 1} and {"a": {"b": 2}} both yield
+    // "a.b".
     let name = path;
     for (let count = 2; found.has(name); count++) name = `${path}~${count}`;
     found.set(name, { name, text: textOf(value), json: jsonOf(value) });

@@ -43,14 +43,18 @@ export type Searchable = Partial<
 
 type Matcher = (query: string, item: string, known: Searchable) => boolean;
 
-/** The name of a directory may end with a slash, and a shell's completion adds one. */
+/**
+ * Trailing slashes are ignored when matching, because a directory item's name may have one and
+ * shell completion adds one.
+ */
 const withoutSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');
 
 /** In order of precedence: the first matcher that matches any item decides. */
 const MATCHERS: readonly Matcher[] = [
   (query, _item, { name }) => name === query,
   (query, _item, { origin }) => origin === query,
-  // An item of a queued job has an empty key.
+  // Exclude the empty query, because items have empty keys while their job is still in the batch
+  // queue.
   (query, item, { content }) => query !== '' && (item === query || content === query),
   (query, _item, { parameters = [] }) =>
     parameters.some(
@@ -137,7 +141,7 @@ export const findResults = (
 
 const NAMES_SHOWN = 3;
 
-/** `names` has one entry for each item that matches the quoted query. */
+/** Throws E_USAGE for a query that matches several items. `names` lists the matches. */
 export function rejectAmbiguousQuery(quoted: string, names: readonly string[]): never {
   const shown = names.slice(0, NAMES_SHOWN).map(printable).join(', ');
   refuseUsage(

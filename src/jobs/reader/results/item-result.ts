@@ -30,8 +30,9 @@ export interface ItemResult extends MeasuredUsage {
    */
   readonly name: string | null;
   /**
-   * Distinguishes files with identical names: the name of the input directory as the job first saw it,
-   * then the path below it. Null if the item is not an input file, and in jobs of formats 1 and 2.
+   * Distinguishes files with identical names: the original name of the input directory, followed by
+   * the file's path within it. Null if the item is not an input file, or if the job uses storage
+   * format 1 or 2.
    */
   readonly origin: string | null;
   /**
@@ -39,7 +40,7 @@ export interface ItemResult extends MeasuredUsage {
    * directory is gone.
    */
   readonly current: boolean;
-  /** Whether the input file has changed since. The new version is a separate item. */
+  /** Whether the job has a newer version of this input file. The new version is a separate item. */
   readonly superseded: boolean;
   /** The values that define the item; "#" is its position among the inputs, from 1. */
   readonly parameters: Parameters;
@@ -50,7 +51,7 @@ export interface ItemResult extends MeasuredUsage {
    * exceeded the memory limit.
    */
   readonly reason: string;
-  /** Only from `readResults`, for a done item that is not up to date. */
+  /** Set for a done item that is not up to date. Only `readResults` provides it. */
   readonly state?: 'outdated' | 'lost' | 'freed';
   /** Why the item has that `state`. */
   readonly stateReason?: string;
@@ -61,15 +62,15 @@ export interface ItemResult extends MeasuredUsage {
   /** Whether the command reached its time limit. */
   readonly timedOut: boolean;
   /**
-   * How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'. It is 'adopted' if `--touch`
-   * adopted the item, and otherwise null.
+   * How the last attempt failed: 'exit', 'signal', 'timeout' or 'memory'. 'adopted' means that
+   * `--touch` marked the item as done without running it. Otherwise null.
    */
   readonly cause: string | null;
   /** The memory that the last attempt was given, if any. */
   readonly memoryPerItemBytes: number | null;
   /** The time limit of the last attempt, if any. */
   readonly timeoutMs: number | null;
-  /** It is 'crash' if an exploration found that the input crashes its target. */
+  /** 'crash' if an exploration found that this input crashes the target, and otherwise null. */
   readonly finding: 'crash' | null;
   /** When the last attempt started, in Unix milliseconds by the clock of its host. */
   readonly startedAt: number | null;
@@ -91,7 +92,7 @@ export interface ItemResult extends MeasuredUsage {
    */
   readonly lastLine: string;
   /**
-   * Only with the option `fields`. Empty unless standard output ends with a line that is a JSON
+   * Present only with the option `fields`. Empty unless the last line of standard output is a JSON
    * object.
    */
   readonly fields?: readonly ResultField[];

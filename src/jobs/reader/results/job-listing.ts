@@ -65,8 +65,8 @@ export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof Res
   /** Called for each transaction after the newest snapshots. */
   readonly onTransaction?: (transaction: Transaction) => void;
   /**
-   * Bypasses the cached listing, which includes every last line even though `lastLines: false`
-   * promises empty ones.
+   * Bypasses the cached listing. It includes every last line, so it is unsuitable if the caller
+   * relies on `lastLines: false` leaving those of long outputs empty.
    */
   readonly ignoresStored?: boolean;
   /** The caller will need the job's `ledger`, so the shards that are read stay in memory for it. */
@@ -128,7 +128,10 @@ class Reading {
   states: ShardState[] = [];
   /** How far each shard was read. */
   readonly ends: StoredListing['shards'] = [];
-  /** Empty unless every ended item was read. */
+  /**
+   * A digest of each shard's state, for validating the cached listing. Empty unless every finished
+   * item was read.
+   */
   readonly digests: ShardDigests[] = [];
   isCommitting = false;
   hasRetained = false;
@@ -215,7 +218,8 @@ class Reading {
     const parameters = this.#options.corrected.get(ended.item);
     const row = parameters === undefined ? recorded : { ...recorded, parameters };
     this.#add(shard, Object.assign(row, state), ended.state, ended.ending?.result.watchedNs);
-    // Keys are digests, so the shards are about equally full.
+    // Estimate the total for the progress display from one shard. Items are assigned to shards by
+    // hash, so all shards are about the same size.
     if (isOneOfAll) this.#total ??= shard.shards * (shard.items.done.items + shard.failed.size);
     noteItem('reading the job', this.builder.count, this.#total);
   }
@@ -269,7 +273,7 @@ class Reading {
   }
 }
 
-/** The failed items, and the done items that may have the same names. */
+/** Reads the failed items, and any done items that may share a name with them. */
 const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
   const failed = await new Reading(job, options).addEnded([]);
   if (!failed.builder.mayShareName) return failed;
@@ -289,8 +293,8 @@ export const listingOfJob = async (
   const needed = { roots, outline, output, fields, unfinished: needsOpen };
   const corrected = await readCorrectedValues({ directory: job.directory, epoch: job.view.epoch });
   const republished = await readRepublished(job.directory, job.view.epoch);
-  // Corrected values and republished names can change without a ledger transaction, so a cached
-  // listing could be stale.
+  // Bypass the cache if a step has updated column values (corrected-values.ts) or a program has
+  // published an item name again. Both can change rows without a ledger transaction.
   const isStorable = corrected.size + republished.size === 0;
   const usesStored = isStorable && options.ignoresStored !== true;
   // The stored listing is a cache, so failing to read or write it is not an error.

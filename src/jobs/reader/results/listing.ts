@@ -80,8 +80,8 @@ export class ResultListing {
   }
 
   /**
-   * Omits superseded rows. If several files share a name, each is named by its origin (its full
-   * input path) instead.
+   * Like `rows`, but omits superseded rows. If several files share a name, each is named by its
+   * origin instead, which includes the name of its input directory.
    */
   *latest(statuses = EVERY_STATUS): Generator<ItemResult> {
     const shared = new Set<string | null>(this.parts.marks.sharedNames);
@@ -90,7 +90,7 @@ export class ResultListing {
         yield row.origin !== null && shared.has(row.name) ? { ...row, name: row.origin } : row;
   }
 
-  /** The samples (samples.ts) of `latest`. */
+  /** The representative rows (samples.ts) among those that `latest` yields. */
   samples(): readonly ItemResult[] {
     return (this.#samples ??= samplesOf(withProgress('sorting', this.latest())));
   }
@@ -98,7 +98,10 @@ export class ResultListing {
 
 export class ListingBuilder {
   count = 0;
-  /** Whether `finish` has found a superseded result whose successor has not begun. */
+  /**
+   * Whether `finish` has found a result for an old version of an input whose new version has not
+   * started running.
+   */
   hasAwaiting = false;
   readonly #sorter = new RowSorter();
   readonly #sampler = new Sampler();
@@ -148,8 +151,8 @@ export class ListingBuilder {
     return new ResultListing({
       runs,
       hasFields,
-      // Marking a row changes it after it was sampled, so the samples are valid only if there are
-      // no marks.
+      // The samples were taken before any row was marked as superseded or as sharing a name, so
+      // they are valid only if no row was marked.
       samples: Object.values(marks).flat().length === 0 ? this.#sampler.samples() : undefined,
       ...(this.#retained.size > 0 && { retained: this.#retained }),
       marks: { ...marks, superseded: [...superseded] },

@@ -4,8 +4,9 @@ import type { ItemResult } from './item-result.ts';
 import { mergeRuns, RowSorter } from './sorted-rows.ts';
 
 /**
- * Rows without a position keep their place. The others are reordered, and their parameters are
- * replaced by their position. Iterates `rows` twice.
+ * Rows without a position keep their place. The others are reordered among themselves, and their
+ * `parameters` are replaced by a single item number, {#}, which holds the position. Iterates `rows`
+ * twice.
  */
 export function* inPresentOrder(
   rows: Iterable<ItemResult>,

@@ -4,8 +4,9 @@
  * output directory alone is used.
  *
  * Limits:
- * - Format 1 stored no completion records. If a master of that format has compacted an item's part
- *   of the ledger, only the item's key and the path of its result are known.
+ *
+ * - In storage format 1, compacting the ledger discarded the details of finished attempts. For the
+ *   affected items, only the key and the path of the result are known.
  * - Without the coordination directory, items that produced neither output nor files are missing.
  */
 import { openForReading } from '../../../host/fs/open.ts';
@@ -64,8 +65,9 @@ const readOutput = async (options: ListOptions): Promise<ResultListing> => {
     builder.add({ row, rank: builder.count, selection: wasCurrent ? 1 : 0, watchedNs: null });
   }
   const { parts } = builder.finish(options.fields ?? false);
-  // Comparing names alone would mistake a different set of inputs for newer versions. For the
-  // retired job, rely on its summary, which lists the superseded results.
+  // `builder.finish` infers superseded results from equal names, which may really belong to
+  // different sets of inputs. Discard its guesses for the retired job, whose summary lists the
+  // superseded results exactly.
   const isUnnoted = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
   const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isUnnoted) };
   const gap =

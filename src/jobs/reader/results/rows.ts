@@ -111,8 +111,8 @@ const lacksLastLine = ({ status, ending }: EndedItem): boolean => {
 };
 
 /**
- * The ledger's copy of the last line is truncated, but if it does not start with `{`, the record
- * need not be read.
+ * Whether the last line may be a JSON object. The ledger's copy of the line is truncated, but if it
+ * does not start with `{`, the record need not be read.
  */
 const mayHaveFields = ({ status, ending }: EndedItem): boolean => {
   const isText = status === 'done' && /^\s*[^\s{]/.test(ending?.last ?? '');
@@ -141,13 +141,19 @@ export class ResultRows {
     this.#lastLines = new LastLines(options.output, options.lastLines, options.fields);
   }
 
-  /** Builds the row of an item that may have finished since the tables were last read. */
+  /**
+   * Builds the row of an item that may have just finished. Rereads the table files if the item is
+   * not in their cached index.
+   */
   of(ended: EndedItem): ItemResult {
     if (this.records.linesOf(ended, ended.status).length === 0) this.records.expireTables();
     return this.#rowOf(ended, true);
   }
 
-  /** Builds the row of an item that finished before the last `records.expireTables()`. */
+  /**
+   * Builds a row using the cached index of the table files. The item must have finished before that
+   * index was last invalidated with `records.expireTables()`.
+   */
   ofIndexed(ended: EndedItem): ItemResult {
     return this.#rowOf(ended, ended.state.phase === 'committing');
   }
@@ -189,7 +195,8 @@ export class ResultRows {
       return (stdout?.bytes ?? 0) === 0 && isEmpty(read()) ? null : table;
     }
     const failure = table ?? outputLayout.failure(item);
-    // If the item failed because its masters died, it has a record although no attempt has ended.
+    // An item that failed because its masters kept dying has a failure record, even though none of
+    // its attempts finished.
     if (ending === undefined) return (lossesAlone(state) ?? 0) > 0 ? failure : null;
     if (stdout?.bytes !== 0 || stderr?.bytes !== 0) return failure;
     // The ledger does not record whether a failed command produced files.
@@ -199,9 +206,9 @@ export class ResultRows {
   }
 
   /**
-   * For a failure, prefers the last line from the record. The ledger stores the error message
-   * instead, which may precede a backtrace, and which formats 1 and 2 took from the start of
-   * truncated output.
+   * Returns the last line. For a failure, it is read from the record if possible, because the
+   * ledger stores the error message instead. That may be an earlier line: the one before a
+   * backtrace or, in storage formats 1 and 2, one from the start of truncated output.
    */
   #lastLineOf(ended: EndedItem, { table, read }: Source): string {
     const noted = ended.ending?.last;

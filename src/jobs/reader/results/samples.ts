@@ -47,7 +47,7 @@ export class Sampler {
   }
 }
 
-/** In the order of `rows`. */
+/** Returns the samples of rows that are already sorted, in the same order. */
 export const samplesOf = (rows: Iterable<ItemResult>): ItemResult[] => {
   const sampler = new Sampler();
   let place = 0;

@@ -27,7 +27,10 @@ export interface RowEntry {
   readonly watchedNs: string | null;
 }
 
-/** The first row that was added to a run, without its fields and its state. */
+/**
+ * The row that the others in a sorted run are encoded against: the first one added, without its
+ * `fields` and `state`.
+ */
 type Template = ItemResult;
 
 export interface SortedRun {
@@ -49,7 +52,7 @@ type Encoded = [
   rank: RowEntry['rank'],
   selection: RowEntry['selection'],
   watchedNs: RowEntry['watchedNs'],
-  /** Null if it is the item's key, as for most items. */
+  /** Null if it equals the item's key, as it does for most items. */
   content: string | null,
   /** A plain string is a parameter value whose name is the same as in the template. */
   parameters: (string | Parameter)[],

@@ -1,16 +1,17 @@
 /**
  * Caches a large job's listing (its sorted result rows) in `derived/`, so that the next reader need
- * not read every completion record. The file consists of:
+ * not rebuild it from the whole ledger. The file consists of:
  *
  * - A header line (flockstep-listing-v1, with a digest), which identifies the last transaction of
  *   each shard.
- * - Compressed JSON: the marks (duplicate-names.ts), the samples (samples.ts), and each sorted
- *   run's template and block sizes.
- * - The blocks of all runs (sorted-rows.ts).
+ * - Compressed JSON metadata: the superseded rows and duplicate names (duplicate-names.ts), the
+ *   sample rows (samples.ts), and the layout of the blocks.
+ * - The rows, as sorted runs of compressed blocks (sorted-rows.ts).
  *
  * The cache is valid only if the ledger still contains those transactions, the item states are
  * unchanged (runner/ledger/rules/state-digest.ts), the output directory has the same file names,
- * and the file matches its digest. It therefore survives a run that has nothing to do.
+ * and the file matches its digest. It therefore stays valid if the job is run again and has nothing
+ * to do.
  */
 import { createHash } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
@@ -63,8 +64,9 @@ export interface ListingScope extends Pick<StoredListing, 'fields' | 'unfinished
 }
 
 /**
- * The names in `results/` and `failures/`, and the sizes of the tables. Rows depend on them, and they
- * change without a transaction, for example while the output directory is being copied.
+ * Summarizes the names in `results/` and `failures/`, and the sizes of the table files there, which
+ * hold many records each. The rows depend on these files, which can change without a ledger
+ * transaction, for example while the output directory is being copied.
  */
 export const outlineOf = (output: string): string => {
   const entriesOf = (subdirectory: string): unknown =>
@@ -107,8 +109,9 @@ const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']
   shards.every(({ segment, number, last }, shard) => {
     const subdirectory = layout.segment(view.epoch, shard, segment);
     if (directory.listFresh(subdirectory) === null) return false;
-    // The transaction is the last one before this ledger segment. Segment names are random, so the
-    // segment's existence is enough to identify it.
+    // The transaction precedes this segment (a subdirectory of the shard's log), so its file is not
+    // here. Segment names are random, so the segment's existence already shows that this is the
+    // same log.
     if (number < segmentStart(segment)) return true;
     const bytes = directory.readFresh(`${subdirectory}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;
@@ -120,7 +123,10 @@ const isLatest = (job: JobReader, shards: StoredListing['shards']): boolean =>
     return names !== null && highestNumber(names, TRANSACTION_NAME) <= number;
   });
 
-/** Holds one shard at a time, because a whole ledger takes more memory than its listing. */
+/**
+ * Computes the digests of the ledger's current state. Only one shard is in memory at a time,
+ * because a whole ledger takes more memory than its listing.
+ */
 const readDigests = async ({ ports, view: { epoch } }: JobReader): Promise<LedgerDigests> => {
   const options = { epoch, shards: (await readJob(ports, epoch)).shards, deltasUntil: Infinity };
   const digestsOf = async (shard: number): Promise<ShardDigests> => {
@@ -204,7 +210,10 @@ export const readStoredListing = async (
 
 type Basis = ListingScope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
-/** Writes group by group, because one buffer for the whole file would double the memory of the rows. */
+/**
+ * Replaces the file, writing one group of buffers at a time. Concatenating them all would double
+ * the memory used for the rows.
+ */
 const replaceWith = async (
   { directory, ports }: JobReader,
   path: string,

@@ -1,10 +1,11 @@
 /**
- * The invariants that `verify` checks among the records of an epoch: the chain of views, the log of
- * each shard, and the published results against the ledger.
+ * The invariants that `verify` checks among a job's records: the chain of views, the log of each
+ * shard, and the published results against the ledger.
  *
  * Guarantee: each violation is reported once, with the path of its record.
  *
- * Not guaranteed: that consistent records are authentic, because no digest is keyed.
+ * Not guaranteed: that consistent records are authentic. The digests use no secret key, so they do
+ * not detect deliberate tampering.
  */
 import type { Transaction, View } from '../../../base/records/record-kinds.ts';
 import type { Result } from '../../../base/records/generated/result.ts';
@@ -102,7 +103,10 @@ export interface ShardFiles {
   readonly snapshots: readonly number[];
   /** Returns the state in a snapshot, or the reason why it is invalid. */
   readonly restore: (number: number) => ShardState | string;
-  /** Highest transaction number in a segment; 0 if the segment is empty or missing. */
+  /**
+   * The highest transaction number in a segment (a subdirectory of the shard's log); 0 if the
+   * segment is empty or missing.
+   */
   readonly highest: (segment: string) => number;
   readonly read: (path: string) => Transaction | string | null;
 }
@@ -128,9 +132,10 @@ export class ShardAudit {
   }
 
   /**
-   * Jumps to the next readable snapshot; returns false if there is none. Reports `problem` for the
-   * skipped transactions, unless a later snapshot also covers them. In that case a compaction may
-   * have removed them, and been interrupted before it removed the older snapshot.
+   * Jumps to the next readable snapshot, or returns false if there is none. Reports `problem` for
+   * the skipped transactions, unless there is an even later snapshot. In that case the gap is
+   * legitimate: a compaction may have removed the transactions, and been interrupted before it
+   * removed the older snapshot.
    */
   private skipToSnapshot(problem: string | null): boolean {
     for (const number of this.files.snapshots) {

@@ -7,7 +7,7 @@ import type { ProofDelays } from '../../../base/records/generated/proof-delays.t
 export type MeasuredDelays = Pick<ProofDelays, 'renewalDeadlineMs' | 'pollMs' | 'delays'>;
 
 export interface SlowClient {
-  /** The rank of the master that represents it. */
+  /** The rank of the master whose delay was measured for this client. */
   readonly rank: number;
   /** Its most recently measured delay. */
   readonly ms: number;
@@ -27,10 +27,9 @@ export interface SlowClients {
 }
 
 /**
- * A client is slow if its delay exceeds this many polling intervals. Polling alone accounts for up
- * to three: one on the client and two on the root master. For comparison, the default interval is
- * 1/100 of a renewal's deadline and a renewal has nine exchanges, so it times out at about eleven
- * intervals per exchange.
+ * A client is slow if its delay reaches this many polling intervals. Up to three are normal: one on
+ * the client and two on the root master. A renewal times out at a delay of about eleven, because by
+ * default its deadline is 100 intervals and it needs nine message exchanges.
  */
 const SLOW_SLEEPS = 4;
 const SLOW_MS_MIN = 250;

@@ -68,7 +68,7 @@ export interface NoteFacts {
 
 export interface RunningItem {
   readonly name: string;
-  /** The argument by which `logs` finds the item. */
+  /** The argument to pass to `flockstep logs` to show this item. */
   readonly word: string;
   readonly rank: number;
   readonly host: string;
@@ -120,7 +120,7 @@ export interface JobDiagnosis {
   readonly group?: GroupStatus;
   /** Items have failed, but none because of its command, so there are no logs to suggest. */
   readonly lacksLogs?: boolean;
-  /** The last stored round of a computation that has not finished. */
+  /** The last stored round of an unfinished `iterate` computation. */
   readonly storedRound?: number | undefined;
   /** The number of rounds of the last computation, if it finished. */
   readonly rounds?: number | undefined;
@@ -139,7 +139,7 @@ export interface JobDiagnosis {
    */
   readonly isCutShort: boolean;
   readonly memberTtlMs: number | null;
-  /** Items that ended in the last minute or less. */
+  /** How many items finished in the last `ms` milliseconds, a window of up to one minute. */
   readonly recent: { readonly ended: number; readonly ms: number } | null;
   /** Running commands, longest first. */
   readonly running: readonly RunningItem[];
@@ -198,7 +198,7 @@ export type WhyCause =
       readonly isRetired?: boolean;
       readonly storedRound?: number | undefined;
       readonly exception?: string | undefined;
-      /** Present if this proof has ended the run. */
+      /** Present if a failed lock proof ended the run. */
       readonly failedProof?: FailedProof | undefined;
     }
   | { readonly kind: 'masters-missing'; readonly arrived: number; readonly size: number }
@@ -277,7 +277,7 @@ const SLOW_READ_MS = 50;
 /** A command is long if it has run for `LONG_MS` and for `LONG_TIMES` the median duration. */
 const LONG_MS = 10_000;
 const LONG_TIMES = 5;
-/** The threshold if no command has ended yet. */
+/** The threshold for a long command if none has finished yet, so that there is no median. */
 const LONG_ALONE_MS = 600_000;
 /** A proof normally takes from a fraction of a second to a few seconds. */
 const SLOW_PROOF_MS = 5_000;
@@ -334,7 +334,10 @@ const NEVER_STARTED = { left: 0, code: '', said: '', gone: [], isCutShort: false
 export const isFatal = (code: string): boolean =>
   code !== '' && ERRORS[knownCode(code)].exitCode === ERRORS.E_CONTROL.exitCode;
 
-/** With any other code, the failed proof was a timeout that the run has survived. */
+/**
+ * The error codes with which a failed lock proof ends a run. If the run ended with another code,
+ * the proof merely timed out and was not the cause.
+ */
 const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
 
 /**
@@ -374,7 +377,10 @@ const lateCalls = (notes: readonly NoteFacts[]): WhyCause[] => {
   ];
 };
 
-/** No result is published while all masters are proving the lock. */
+/**
+ * Reports a job whose live masters are all waiting for a lock proof, during which no result is
+ * published.
+ */
 const firstProof = ({ masters, notes }: JobDiagnosis): WhyCause[] => {
   const alive = masters.filter(({ isAlive }) => isAlive);
   const isProving = ({ lifecycle }: MasterFacts): boolean =>
@@ -450,7 +456,10 @@ const untroubled = (job: JobDiagnosis): WhyCause => {
   return isImporting ? { kind: 'waits-for-inputs', items: items.items } : { kind: 'ending' };
 };
 
-/** These come last, because the job goes on without those hosts. */
+/**
+ * Reports rejected and lost hosts. These causes are listed last, because the job continues without
+ * those hosts.
+ */
 const absences = ({ absent = [] }: JobDiagnosis): WhyCause[] =>
   (['refused', 'lost'] as const).flatMap((wanted) => {
     const hosts = absent.filter(({ cause }) => cause === wanted);
@@ -496,7 +505,8 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[]
     ...silent.filter(isSure),
     ...proof,
     ...lateCalls(job.notes),
-    // These come after the slow file operations, which may explain the silence.
+    // Masters that are silent for no known reason come after the slow file operations, which may
+    // explain the silence.
     ...silent.filter((cause) => !isSure(cause)),
     // A slow client explains a slow proof. Otherwise it does not hold up the job, and comes later.
     ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),

@@ -1,8 +1,9 @@
 /**
  * Re-evaluates a job's last command against the current files, without joining the job. Paths are
- * resolved from the directory in which the job ran. Programs in PATH are assumed to be unchanged,
- * because this host or shell may have different ones than the job did. So are functions that this
- * shell does not export.
+ * resolved from the directory in which the job ran.
+ *
+ * Programs in PATH are assumed to be unchanged, because this host or shell may have different ones
+ * than the job did. Shell functions are compared only if this shell exports them.
  */
 import { ABSENT_PROGRAM } from '../../../base/records/items/item.ts';
 import { isWorkerCommand } from '../../../base/records/items/python-call.ts';

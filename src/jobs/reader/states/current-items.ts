@@ -56,8 +56,8 @@ export const visitCurrent = async (
 
 /**
  * Finds the results outside the selection that a run would reuse for inputs with these keys.
- * Excludes results with undeclared output, which a run on a later version of the input may have
- * overwritten.
+ * Excludes results whose command appears to have written undeclared files outside {out}, because a
+ * run on a later version of the input may have overwritten them.
  */
 export const findReusable = async (
   job: JobReader,

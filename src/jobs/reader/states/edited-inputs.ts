@@ -85,7 +85,10 @@ export class EditedInputs {
     this.bytesLeft = readBytesMax;
   }
 
-  /** The unfinished items in `open` are checked too. */
+  /**
+   * Returns the changes, by item. Checks all current finished items, and the unfinished ones listed
+   * in `open`.
+   */
   async find(open: ReadonlyMap<string, unknown>): Promise<Map<string, InputChange>> {
     const { job } = this;
     const origins = await originsOf(job);

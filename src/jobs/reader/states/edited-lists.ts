@@ -30,8 +30,8 @@ const pathOf = ({ directory }: JobReader, relative: string): string =>
   resolve(realpathSync(directory.root), relative);
 
 /**
- * Falls back to the step record, because up to release 0.3.0 only pipeline steps recorded their
- * tables.
+ * Reads the record of the last run's lists and tables. Up to release 0.3.0, only pipeline steps
+ * recorded their tables, so this falls back to the step's own record.
  */
 const readLists = async ({ directory, view }: JobReader): Promise<Lists> => {
   const stored = readHint(directory, layout.inputLists(view.epoch), INPUT_LISTS);
@@ -63,7 +63,10 @@ const keyOf = (cells: Parameters): string =>
 
 interface Rows {
   readonly byKey: ReadonlyMap<string, InputFacts>;
-  /** An input file or an earlier step contributes the first values of each item. */
+  /**
+   * True if the rows are combined with input files or an upstream step's results, which supply each
+   * item's first values.
+   */
   readonly isCombined: boolean;
   /** Whether any row is invalid or a duplicate, and is therefore missing from `byKey`. */
   readonly hasOtherRows: boolean;
@@ -118,8 +121,9 @@ export interface EditedRows {
 }
 
 /**
- * Finds the items whose rows were edited or deleted. If a missing row cannot be matched to a new
- * one, it is still treated as edited when the job has no `--name` and some row is new.
+ * Finds the items whose rows were edited or deleted. Without `--name`, an edit can look like a
+ * deletion plus an addition. In that case, a missing row is treated as edited whenever there is any
+ * new row.
  */
 export const editedRows = async (job: JobReader, lists: EditedLists): Promise<EditedRows> => {
   const changes = new Map<string, InputChange>();

@@ -24,7 +24,10 @@ export interface Matching {
   readonly keys: ReadonlyMap<string, string>;
 }
 
-/** A row without `--name` is recognised by its first cell, which usually names it. */
+/**
+ * Without `--name`, an edited row is matched to its item by its first cell, which usually
+ * identifies the row.
+ */
 const firstCellOf = ({ parameters }: InputFacts): string | null => {
   const [first] = valuesOf(parameters);
   return first === undefined ? null : `${first.name}\0${first.value}`;
@@ -72,7 +75,7 @@ export const matchInputs = async (
   return { mismatches, added, keys };
 };
 
-/** Adds to what is already known about the item's input. */
+/** Merges `change` into any change that is already recorded for the item. */
 export const addChange = (
   changes: Map<string, InputChange>,
   item: string,

@@ -68,7 +68,10 @@ const lossSearchOf = (
   };
 };
 
-/** The `losses` of `readJobFacts`, without examining the files that the items have read. */
+/**
+ * Finds only the lost results. Cheaper than `readJobFacts`, because it does not check the files
+ * that the items have read.
+ */
 export const readLosses = async (job: JobReader, output: string | null): Promise<LostAttempts> => {
   const { states } = await job.ledger();
   const revisions = await readAllRevisions(job.ports, job.view.epoch);
@@ -93,9 +96,12 @@ export const isAnyMasterAlive = async (job: JobReader): Promise<boolean> =>
   (await job.members()).members.some(({ alive }) => alive);
 
 /**
- * Whether a retained result can be considered up to date if no change is found. It cannot after
- * `--rerun all`, which does not depend on changes; with --setup, whose changes only a run can
- * detect; or while a master is alive, because it will replace the result anyway.
+ * Whether retained results may count as up to date if no change is found. They may not in these
+ * cases:
+ *
+ * - After `--rerun all`, which reruns items regardless of changes.
+ * - With --setup, because only a run can detect changes to it.
+ * - While a master is alive, because it will replace the results anyway.
  */
 const mayBeUndone = async (job: JobReader): Promise<boolean> => {
   const revisions = await readAllRevisions(job.ports, job.view.epoch);

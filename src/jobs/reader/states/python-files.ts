@@ -77,7 +77,9 @@ interface Difference {
 export interface EditedOutput {
   readonly path: string;
   readonly bytes: number;
-  /** The identities of those calls. */
+  /**
+   * The identities of the calls that wrote the file. A call keeps its identity when it is rerun.
+   */
   readonly writers: readonly string[];
 }
 
@@ -160,8 +162,8 @@ const compareLink = async (path: string, [, digest]: UsedFile): Promise<Comparis
 };
 
 /**
- * A directory's stamp is "absent", "empty", or the same two digests that are recorded for a
- * directory in a command.
+ * A directory's stamp is "absent", "empty", or two space-separated digests of its listing. The
+ * digests are computed as for a directory that a command line refers to.
  */
 const compareDirectory = (now: PathState | null, [, stamp]: UsedFile): Comparison => {
   if (now?.listing === undefined) return 'absent';
@@ -207,8 +209,8 @@ export class PythonFiles {
   private readonly directories = new BoundedMap<Promise<PathState | null>>(COMPARISONS_REMEMBERED);
   private readonly lastSelection: number | undefined;
   /**
-   * The identities of the calls that have written each path. The key is "SELECTION PATH" for the calls
-   * of one run, and "made PATH" for the calls that have made a directory.
+   * The identities of the calls that have written each path. The key "<selection> <path>" holds the
+   * writers in one run, and "made <path>" holds the calls that created the directory.
    */
   private writers: Map<string, Set<string>> | undefined;
   /** The ended calls that have written files. */
@@ -262,7 +264,10 @@ export class PythonFiles {
     for (const file of outputsIn(fields)) this.writtenInRun.add(this.pathNow(file, fields));
   }
 
-  /** Reads the outcomes of all ended calls once, and afterwards only those of `started`. */
+  /**
+   * Returns the finished calls that have written files. The first invocation reads all outcomes,
+   * and later ones reread only those of the calls in `started`.
+   */
   private async readWriters(started: readonly string[]): Promise<Iterable<DoneCall>> {
     const only = this.writingCalls && started;
     const calls = this.writingCalls ?? new Map<string, DoneCall>();
@@ -320,7 +325,7 @@ export class PythonFiles {
           const fields = outcomeFieldsOf(record, this.output);
           if (fields !== null) yield { item, token, selection, fields };
         } catch (error) {
-          // loss-search.ts reports a record that cannot be read.
+          // Skip an unreadable record. It is reported separately, by jobs/store/loss-search.ts.
           if (!isExpectedFailure(error)) throw error;
         }
   }

@@ -51,9 +51,10 @@ export const isGoneHere = (member: View['members'][number]): boolean =>
   isHere(member) && isGone(processFacts(member.pid));
 
 /**
- * Combines the overview with this host's process table, which reveals a dead master sooner.
- * However, the pids may belong to another container. If none of them is found, the registers are
- * therefore watched, and a heartbeat overrides the process table.
+ * Collects the overview, the registers and the state of the masters' processes on this host. The
+ * process table reveals a dead master sooner than the overview does, but the pids may belong to
+ * another container. If no local master appears to be running, this therefore waits for heartbeats,
+ * which override the process table.
  */
 export const watchMembers = async (job: JobReader): Promise<Watched> => {
   const { directory, clock } = job.ports;

@@ -155,9 +155,9 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
       isLast = over.aborted;
       let readAt: number | undefined;
       for await (const change of follower.changes()) {
-        // Reload the corrected column values whenever more of the ledger has been read. A pipeline
-        // step stores these values before it selects their items, so newly read changes may depend
-        // on newer values.
+        // Reload the corrected values, which override the column values stored with an item,
+        // whenever more of the ledger has been read. A pipeline step stores corrections before it
+        // selects their items, so newly read changes may depend on newer corrections.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
         if (position !== readAt)
           buffer.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });

@@ -65,7 +65,10 @@ const checkOwner = ({ dir }: JobDirs): void => {
     );
 };
 
-/** Returns null if only `retryFailed` is given, without any inputs. */
+/**
+ * Converts the inputs of `add` into host options. Returns null if only `retryFailed` is given,
+ * without any inputs.
+ */
 const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostOptions | null => {
   checkOptionNames(inputs, INPUT_OPTIONS);
   const { paths, values, list } = parseJobInputs(inputs);

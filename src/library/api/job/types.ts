@@ -110,14 +110,16 @@ export interface JobEnd {
 }
 
 /**
- * A job, seen from outside. Its methods print nothing, install no signal handler, and hold nothing open
- * between calls. They read the job inside your process, so a file system that hangs blocks your event
- * loop. Options of the type `Abortable` may have an abort `signal`.
+ * A handle for monitoring and controlling a job without joining it. Its methods print nothing,
+ * install no signal handler, and hold nothing open between calls. They read the job inside your
+ * process, so a file system that hangs blocks your event loop. Options of the type `Abortable` may
+ * have an abort `signal`.
  *
- * `add`, `cancel`, `pause`, `resume` and `stop` store a request in the job, like the commands of those
- * names (docs/reference/requests.md). The `exitCode` of their outcome is 1 if the request was done only
- * in part, or was not confirmed in time. Once the request is stored, aborting only cancels the wait for its
- * confirmation. They reject with `E_DIRECTORY` if `root` calls them on another user's job.
+ * `add`, `cancel`, `pause`, `resume` and `stop` store a request in the job, like the commands of
+ * those names (docs/reference/requests.md). The `exitCode` of their outcome is 1 if the request was
+ * only partly carried out, or was not confirmed in time. Once the request is stored, aborting only
+ * cancels the wait for its confirmation. They reject with `E_DIRECTORY` if the `root` user calls
+ * them on another user's job.
  */
 export interface Job {
   /** The absolute path of the output directory. */
@@ -149,8 +151,9 @@ export interface Job {
   /** Resolves when no master is alive and no batch job remains that could start one. */
   wait(options?: Abortable & { readonly onStatus?: (status: Status) => void }): Promise<JobEnd>;
   /**
-   * Adds items to the job. A submitted job gets a node for them, even if it had ended. If any other job
-   * has ended, the items wait for its next run.
+   * Adds items to the job. If the job was started with `submit`, a node is requested to run them,
+   * even if the job had ended. If a job that was not submitted has ended, the items wait for its
+   * next run.
    *
    * @throws `E_USAGE` if neither inputs nor `retryFailed` are given.
    */

@@ -1,7 +1,8 @@
 /**
  * Stores a job's command line, so that commands such as `status` can show it. A run stores it in
- * the epoch's directory. `submit` stores it in the submission's directory, because a queued job has
- * no epoch yet. The line is only informational, so errors are ignored.
+ * the directory named after the job's ID (epoch). A queued job has no such directory yet, so
+ * `submit` stores it with the submission, its own record of the request. The line is only
+ * informational, so errors are ignored.
  */
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
 import { shellLine } from '../../../base/template/expansion.ts';
@@ -99,7 +100,10 @@ export const storeCommandLine = (
   }
 };
 
-/** `submission` is the number of the latest submission, or 0 if there is none. */
+/**
+ * Reads the command fields of a job's status. `submission` is the number of the latest submission,
+ * or 0 if there is none.
+ */
 export const readJobCommand = async (
   directory: RealDirectory,
   epoch: string | null,

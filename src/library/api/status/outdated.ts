@@ -50,8 +50,9 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
 };
 
 /**
- * Remarks for a finished job: inputs that could not be compared, and updates that need another run
- * even though no command would be executed.
+ * Remarks for a finished job. They note if its input list came from a pipe and could not be
+ * compared, or if its results are up to date but will reach downstream steps only after another
+ * run.
  */
 const remarksOn = (plan: JobPlan): string[] => {
   const { directory, view } = plan.job;
@@ -90,7 +91,10 @@ export const whyWithPlan = async (
   return { ...why, causes: [...causes, ...problems, ...(await readAdopted(job))] };
 };
 
-/** Each text is followed by an indented line for each remedy. */
+/**
+ * Returns one message per problem in the plan. Each message ends with its remedies, one per
+ * indented line.
+ */
 export const outdatedTexts = async (plan: JobPlan): Promise<string[]> =>
   (await problemsIn(plan)).map((message) => `${message.kind}: ${messageLines(message)}`);
 

@@ -10,7 +10,10 @@ import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import { jobCause, NO_MASTER_CAUSES } from '../../../display/text/allocations.ts';
 
-/** `counts` is null unless the job is queued. */
+/**
+ * Replaces the item counts in `status` with those of the queued job. `counts` is null unless the
+ * job is queued.
+ */
 export const statusWithQueued = (status: Status, counts: LedgerCounts | null): Status => {
   if (counts === null || status.state === 'running') return status;
   const isOpen = status.state === 'done' && counts.pending > 0;

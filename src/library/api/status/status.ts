@@ -22,8 +22,9 @@ import { arrivedMasters } from '../../../jobs/reader/why/masters.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
 
 /**
- * Masters whose heartbeat file (register) is older than this are ignored, because confirming that
- * they are dead would be slow. An NFS client may cache a file's modification time for this long.
+ * When searching for masters that are waiting to start, ignore any whose heartbeat file (register)
+ * is older than this, because confirming that they are dead would be slow. The limit allows for NFS
+ * clients, which may cache a file's modification time for 60 s.
  */
 const REGISTER_AGE_MS_MAX = 60_000;
 

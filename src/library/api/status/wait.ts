@@ -67,7 +67,10 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   return failure('E_INTERRUPTED', 'work is left, but no master is alive');
 };
 
-/** Repeating a command with `--only` or `--touch` would leave the same items unfinished. */
+/**
+ * If the last run used `--only` or `--touch`, advises running without that option. The default
+ * advice, to repeat the command, would leave the same items unfinished.
+ */
 const withResumeAdvice = (
   error: FlockstepError | null,
   job: JobReader | null,
@@ -106,14 +109,19 @@ const hasOnly = (submission: StoredSubmission): boolean => {
 const stuckStepOf = ({ from }: Status): string | undefined =>
   from?.steps.find(({ state }) => state === 'stuck')?.name;
 
-/** Returns null while the root master's batch job may still be exporting results. */
+/**
+ * Returns the failure for an export that never completed, or null while the root master's batch job
+ * may still be exporting results.
+ */
 const outcomeOfExport = async (submission: StoredSubmission): Promise<WaitOutcome | null> => {
   const { running, trouble } = await allocationsOf(submission);
   if (running > 0 || trouble !== undefined) return null;
   return failure('E_EXPORT', 'all items have finished, but the batch job ended during the export');
 };
 
-/** Null while allocations may still do the work. */
+/**
+ * Determines the outcome of a submitted job. Returns null while batch jobs may still do the work.
+ */
 const outcomeOfSubmission = async (
   submission: StoredSubmission,
   status: Status,
@@ -224,7 +232,10 @@ interface Waiter {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `dir` is the coordination directory. If the signal is aborted, rejects with its reason. */
+/**
+ * Waits until the job in the coordination directory `dir` ends. If the signal is aborted, rejects
+ * with its reason.
+ */
 export const waitForJob = async (
   dir: string,
   { onStatus, signal }: Waiter,

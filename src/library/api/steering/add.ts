@@ -100,9 +100,9 @@ const checkFilesWithValues = async (
 };
 
 /**
- * Stores the `add` request. Rejects items whose resource columns are invalid or exceed the batch
- * jobs' resources. The columns are those that the active submission names or, if there is none, the
- * last run.
+ * Stores the `add` request. If the job reads each item's resource requirements from columns,
+ * rejects items whose values are invalid or exceed what the batch jobs provide. The column names
+ * come from the active `submit` command or, if there is none, from the last run.
  */
 const storeInputs = async (
   { ports, directory, job, say }: Steerable,
@@ -139,7 +139,9 @@ const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string
   return `${NO_MASTER}: the next run with the same input options (or without any) will run the items`;
 };
 
-/** `host` specifies the inputs to add. If it is null, all failed items are retried instead. */
+/**
+ * Adds the inputs that `host` specifies. If `host` is null, all failed items are retried instead.
+ */
 export const addItems = async (
   steerable: Steerable,
   host: HostOptions | null,

@@ -1,4 +1,7 @@
-/** Submits or cancels the batch jobs of a submitted job after `pause`, `resume` or `add`. */
+/**
+ * Submits or cancels the batch jobs of a submitted job after `pause`, `resume` or `add`. A
+ * submission is the stored record of one `submit` command.
+ */
 import { accessSync, constants } from 'node:fs';
 import { createFollowUp, mayBeContinued } from '../../../jobs/batch/follow-up.ts';
 import { invalidateQueueCache } from '../../../jobs/batch/queue.ts';

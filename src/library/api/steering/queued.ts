@@ -1,7 +1,7 @@
 /**
- * Supports requests to a queued job: one that has been submitted, but that no master has opened
- * yet. The job's ID (epoch) is derived from the submission, so requests can already be stored for
- * it.
+ * Supports requests to a queued job, which has been submitted but not yet opened by any master. The
+ * job's ID (epoch) is derived from the submission, the record that `submit` stores, so requests can
+ * be stored before the job starts.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import { readLogEnd } from '../../../runner/steering/log.ts';

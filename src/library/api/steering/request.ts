@@ -48,7 +48,9 @@ export interface Steerable extends SteeringClient {
   readonly job: JobReader | null;
 }
 
-/** Throws if this user may not write to the job, or lacks its key. */
+/**
+ * Opens a job for requests. Throws if this user may not write to the job, or lacks its cluster key.
+ */
 export const openSteerable = async (
   located: JobDirs,
   requester: SteeringClient,

@@ -1,4 +1,7 @@
-/** `stop`: stops the masters as a signal to `run` does, and ends the batch jobs of `submit`. */
+/**
+ * Implements `stop`. It stops the masters in the same way as sending a signal to `run`, and cancels
+ * the batch jobs that `submit` created.
+ */
 import { FlockstepError, messageOf } from '../../../base/errors/errors.ts';
 import { printable } from '../../../base/strings/words.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
@@ -80,8 +83,8 @@ const endRunning = async (
 
 export const stopJob = async (steerable: Steerable, now: boolean): Promise<SteeringAnswer> => {
   const { ports, job, directory } = steerable;
-  // Open the submission only once, so that a new one created while this command waits is not
-  // stopped.
+  // Read the record of the current `submit` only once. If the job is submitted again while this
+  // command waits, the new batch jobs must not be stopped.
   const submission = await StoredSubmission.open(directory);
   const named = submission?.isClosed === false ? submission.record.digest : undefined;
   const { record } = await storeStop(ports, job?.view.epoch ?? null, { now, submission: named });

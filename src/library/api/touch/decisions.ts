@@ -91,7 +91,7 @@ export class TouchDecisions {
     this.records = job && new OutputRecords(directory, job.epoch);
   }
 
-  /** Null if the item is up to date. */
+  /** Decides what to do with one item. Returns null if its result is up to date or was freed. */
   async decide(
     item: string,
     state: ItemState,
@@ -164,8 +164,8 @@ export class TouchDecisions {
   }
 
   /**
-   * Checks whether an item can inherit the result of an earlier version of its input. Covers only
-   * the obstacles that appear once the command's placeholders are expanded.
+   * Returns the reason why an item cannot inherit the result of an earlier version of its input, or
+   * null if it can. Only the checks that need the command's expanded placeholders are made here.
    */
   private whyNotInherited(
     state: ItemState,
@@ -183,8 +183,9 @@ export class TouchDecisions {
   }
 
   /**
-   * Reads the current state of the item's own `--makes` paths. With `needsAll`, a path inside
-   * `{out}` counts as missing.
+   * Reads the current state of the item's `--makes` paths, skipping those that all items share. A
+   * path inside `{out}` is skipped too, unless `needsAll` is set, in which case it counts as
+   * missing.
    */
   private async readDeclaredOutputs(
     values: ListedValues,

@@ -1,4 +1,8 @@
-/** Builds and stores the attempt of an item that `--touch` accepts or adopts. */
+/**
+ * Builds and stores a successful attempt for `--touch`, without running the command. `--touch`
+ * either accepts an item's outdated result as current, or adopts existing output files as its
+ * result.
+ */
 import type { MasterPorts } from '../../../base/ports/master.ts';
 import { contentDigest } from '../../../base/records/content.ts';
 import {
@@ -34,7 +38,10 @@ const inputOfAttempt = ({
   ...(parameters !== undefined && { parameters }),
 });
 
-/** The duration is 0 because the schema requires one. It is not displayed for adopted items. */
+/**
+ * Builds the attempt for an adopted item. The schema requires a duration, so it is set to 0, but it
+ * is never displayed.
+ */
 const adoptedAttempt = (lease: Lease): AttemptResult => ({
   exitStatus: null,
   signal: null,

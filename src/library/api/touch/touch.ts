@@ -1,6 +1,7 @@
 /**
- * Implements `run --touch`. A master without workers lists the inputs as usual, and then records a
- * successful attempt for each accepted or adopted item without running its command.
+ * Implements `run --touch`, which marks items as done without running their commands. A master
+ * without workers lists the inputs as usual. It then records a successful attempt for each item
+ * whose outdated result can be accepted, or whose existing output can be adopted as its result.
  */
 import type { FoundInput, InputPort } from '../../../base/ports/inputs.ts';
 import type { MasterPorts } from '../../../base/ports/master.ts';
@@ -61,8 +62,8 @@ export class Touch {
   }
 
   /**
-   * Adapts a master's ports and control, so that it starts no commands and keeps running until all
-   * items are stored.
+   * Wraps a master's interfaces to the host (`ports`) and its callbacks (`control`), so that it
+   * starts no commands and keeps running until all items are stored.
    */
   takeOver(ports: MasterPorts, control: MasterControl): [MasterPorts, MasterControl] {
     const workers: WorkerPool = { ...NO_WORKERS, expectsInputs: () => !this.isComplete };
@@ -93,7 +94,7 @@ export class Touch {
     ];
   }
 
-  /** Finds what the master would do, and changes nothing. */
+  /** Performs a dry run: determines what would happen to each item, without changing the job. */
   async preview(): Promise<void> {
     const { host, options } = this;
     const copy = await listInCopy(host, options, { hashesLargeFiles: true });

@@ -67,7 +67,10 @@ const describeValue = (parts: Parts): string => {
   return `${json === null ? 'an array of' : `${text} with`} ${sizeOf(arrays)} bytes`;
 };
 
-/** Throws E_USAGE for a value that cannot be compared exactly. */
+/**
+ * Builds the item key and display name for one call of a map. Throws E_USAGE if the value cannot be
+ * serialized exactly.
+ */
 export const createMapCall = (
   map: { readonly identity: string; readonly number: number },
   value: unknown,

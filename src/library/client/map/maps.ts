@@ -173,7 +173,10 @@ export class Maps {
     return { results, digests };
   }
 
-  /** If the member ends, rejects with the error that ended it. */
+  /**
+   * Waits for more calls of the map to finish. If the member ends first, rejects with the error
+   * that ended it.
+   */
   private async nextOutcomes(map: OpenMap): Promise<MapOutcome[]> {
     try {
       const answer = await this.lines.ask({ type: 'map-wait', map: map.number });
@@ -194,8 +197,8 @@ export class Maps {
       item.signal.throwIfAborted();
       stdout = await stageResult(item, result);
     } catch (error) {
-      // After an abort, the exception may come from the signal rather than the value, so release
-      // the item without counting a failure.
+      // If the map was aborted, the abort itself may have caused the exception, so release the item
+      // without counting a failure.
       return signal?.aborted === true ? item.release() : failCall(item, error);
     }
     return item.complete({ stdout });

@@ -38,7 +38,10 @@ const MESSAGE_CHARACTERS_MAX = 8 * 1024;
 const STACK_CHARACTERS_MAX = 16 * 1024;
 const NAME_CHARACTERS_MAX = 256;
 
-/** Writes the result into `out` if it needs a file. Resolves to the standard output. */
+/**
+ * Serializes a result, and resolves to the text to store as the item's standard output. If the
+ * result needs a file, writes it to the item's `out` directory and resolves to ''.
+ */
 export const stageResult = async (item: Item, result: unknown): Promise<string> => {
   const parts = partsOf(result);
   const chunks = packParts(parts);
@@ -75,7 +78,10 @@ export const failCall = (item: Item, thrown: unknown): Promise<unknown> => {
   return item.failWith(reason, { stdout: `${JSON.stringify(fields)}\n`, stderr });
 };
 
-/** A program may throw anything, and may set an error's fields to anything. */
+/**
+ * Converts any value to text without throwing. A program may throw a value of any type, and an
+ * error's fields need not be strings.
+ */
 const textOf = (thrown: unknown): string =>
   typeof thrown === 'string'
     ? thrown

@@ -6,7 +6,10 @@ import { shardOf, type ShardState } from '../../ledger/rules/ledger.ts';
 import type { Doubts, RerunDecisions } from '../../ledger/rules/rerun-decision.ts';
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
-/** `line` is the phrase that refers to the job's command line in the advice. */
+/**
+ * `line` is how the advice refers to the job's command line, as in "repeat the run with --rerun
+ * all".
+ */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
   [
     doubted.length > 0 &&

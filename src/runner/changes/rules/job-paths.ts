@@ -96,8 +96,9 @@ export class JobPaths {
 
   /**
    * Assigns a reason to each path, and drops words that are not paths. Call this after
-   * `evaluateAttempt` has run for every attempt. `keepsResults` means that existing results of the
-   * current command are reused, so a path can be compared only if they recorded it.
+   * `evaluateAttempt` has run for every attempt. Pass `keepsResults` if the run reuses existing
+   * results of the current command: a path then counts as compared only if those results recorded
+   * it.
    *
    * Invariant: editing a path whose class is "compared" makes a result outdated.
    */

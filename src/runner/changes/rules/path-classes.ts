@@ -1,4 +1,7 @@
-/** The classes of the paths that a command line names (docs/reference/identity.md), and their descriptions. */
+/**
+ * Classifies the paths in a command line as compared, output, in doubt or not compared
+ * (docs/reference/identity.md), and describes the reason for each.
+ */
 import { fewNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {

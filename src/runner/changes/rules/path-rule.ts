@@ -63,25 +63,26 @@ export const isWithinAny = (paths: ReadonlySet<string>, name: string): boolean =
 
 /**
  * Decides whether each recorded path of a job is output, edited or in doubt. Call `noteWrites` for
- * all attempts, then `noteReads`, and then `evaluate`.
+ * all attempts, then `noteReads`, and then `judge` for each path.
  *
  * For a file, the first matching rule wins:
  *
  * 1. A file that a command created is output. So `a.idx` does not cause `tool {} {}.idx` to rerun.
- * 2. A file that was unchanged while this command ran is up to date if it is still unchanged.
- *    Otherwise it was edited, unless another command changed it last, in which case it is in doubt.
- * 3. An item's own file that changed while the command ran was edited if the corresponding file
- *    (same `place`) of some done item did not change. If `wc {}` did not modify `a`, it did not
+ * 2. A file that did not change while this command ran is up to date if it is still unchanged.
+ *    Otherwise it counts as edited, or as in doubt if it last changed during another command.
+ * 3. If an item's own file changed while the command ran, but the corresponding file (same `place`)
+ *    of some done item did not, it counts as edited. If `wc {}` did not modify `a`, it did not
  *    modify `b` either.
  * 4. An item's own file is output if another item's command created its corresponding file. It is
  *    assumed to come from an earlier attempt that was killed.
- * 5. Any other file that changed while the command ran was edited if it has changed again since.
- *    Otherwise it is in doubt, as after `sed -i … {}`: the run warns about it, but does not rerun
- *    the command.
+ * 5. Any other file that changed while the command ran counts as edited if it has changed again
+ *    since. Otherwise it is in doubt, as after `sed -i … {}`: the run warns about it, but does not
+ *    rerun the command.
  *
- * A directory that differs was edited, with two exceptions. It is output if a command created it.
- * It is in doubt if it is not the item's own and a command wrote to it in the attempt's revision or
- * a later one.
+ * A directory that differs counts as edited, with two exceptions. It is output if a command created
+ * it. It is in doubt if it is not the item's own and a command wrote to it in the attempt's
+ * revision
+ * or a later one.
  */
 export class PathRule {
   private readonly isUnfinished: () => boolean;

@@ -1,10 +1,10 @@
 /**
- * Groups findings into bugs. The table depends only on the coverage log, so all masters group them
- * identically.
+ * Groups findings into bugs. The table depends only on the coverage log (the shared record of kept
+ * inputs), so all masters group them identically.
  *
  * A bug keeps its ID when the target is edited, because it is matched by its family: the crash type
- * and function names, without line numbers. Failed checks in the same function differ only by line,
- * so after a rebuild they are matched by rerunning their stored inputs.
+ * and function names, without line numbers. Failed checks (such as assertions) in the same function
+ * differ only by line, so after a rebuild they are matched by rerunning their stored inputs.
  */
 import {
   FAILED_CHECK,
@@ -121,7 +121,9 @@ export class BugTable {
     return { bug, ...seen, kept: 0, discarded: 0 };
   }
 
-  /** Version 0.1.0 may have stored a failed check under its signal. */
+  /**
+   * Finds the bug of a failed check that version 0.1.0 stored with the signal as its crash type.
+   */
   #matchSignal(group: FindingGroup): BugState | undefined {
     if (group.type !== FAILED_CHECK) return undefined;
     return [...this.#all().values()].find(

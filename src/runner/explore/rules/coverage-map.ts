@@ -1,9 +1,9 @@
 /**
- * The state obtained by replaying an exploration's coverage log. It depends only on the entries, so
- * all readers reach the same state.
+ * The state obtained by replaying an exploration's coverage log, whose entries list the kept files
+ * and their new coverage. It depends only on the entries, so all readers reach the same state.
  *
- * The bitmap has a fixed size. In addition, the state holds the bugs, 8 bytes per kept file, and
- * another 24 bytes per finding.
+ * The coverage bitmap has a fixed size. In addition, the state holds the bugs, 8 bytes per kept
+ * file, and another 24 bytes per finding.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';

@@ -232,7 +232,8 @@ class Draft {
   #takeFormerFinding(candidate: CorpusCandidate): void {
     const { content, finding, examination, ungrouped, bytes } = candidate;
     const former = this.#map.bugOf(content);
-    // A dropped root and its successor may both report the same file.
+    // The file may already have been handled, because a dropped root master and its successor may
+    // both report it.
     const formerKind = former === undefined ? ungrouped?.kind : this.bugs.get(former)?.kind;
     if (this.#decided.has(content)) return;
     if (formerKind === undefined) return this.take({ ...candidate, source: 'again' });
@@ -250,8 +251,8 @@ class Draft {
   }
 
   /**
-   * Keeps an input that no longer crashes. Identical children are discarded as duplicates, so the
-   * fixed code would otherwise go unexplored.
+   * Adds an input that no longer crashes to the corpus. Otherwise the fixed code would go
+   * unexplored, because a child with the same content is discarded as a duplicate.
    */
   #takeFixed(candidate: CorpusCandidate, bug: string | undefined): void {
     if (bug !== undefined) this.bugs.release(bug);
@@ -272,7 +273,10 @@ class Draft {
     return RANKS.signature;
   }
 
-  /** The features of a finding stay out of the map, so that a passing input with them is still new. */
+  /**
+   * Handles a crash or hang. Its features are not added to the map, so that an input with the same
+   * coverage that does not fail still counts as new.
+   */
   #takeFinding(candidate: CorpusCandidate, finding: Finding, isKnown: boolean): void {
     const { content, source, examination } = candidate;
     if (this.#decided.has(content) || this.#map.bugOf(content) !== undefined)
@@ -282,7 +286,8 @@ class Draft {
     const bug = examination === 'unexamined' ? null : this.#admit(candidate, finding);
     if (bug !== null) return this.#keepFinding(candidate, finding, bug, ranked);
     if (examination === 'unexamined') this.discards.unexamined += 1;
-    // A later build must try each seed, or a bug could count as fixed while a seed still crashes.
+    // Always log a new seed, so that it is rerun with later builds. Otherwise a bug could count as
+    // fixed while a seed still crashes.
     if (isItem || (source === 'seed' && !isKnown)) this.#keep(candidate, { ...ranked, finding });
     else this.#discard(candidate);
   }

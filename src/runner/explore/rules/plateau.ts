@@ -3,7 +3,10 @@ import type { CoverageTotals } from '../../../base/records/exploration/entry.ts'
 import { formatCompactDuration } from '../../../base/strings/error-text.ts';
 import { plural } from '../../../base/strings/words.ts';
 
-/** Children are measured when their execution ends, so the coverage may still grow after `atStop`. */
+/**
+ * `atStop` holds the totals when the stop was decided, and `last` the final ones. They may differ,
+ * because executions that were still running can find more coverage.
+ */
 export const plateauText = (
   plateauMs: number | null,
   atStop: CoverageTotals,

@@ -4,7 +4,7 @@ import type { ShardState } from './ledger.ts';
 import type { LedgerCounts, CommittingItem } from '../../../base/records/items/item.ts';
 import { positionOf } from './order.ts';
 
-/** Omits `failedBefore`, which only masters need. */
+/** Omits `failedBefore` (the failed items inherited from earlier runs), which only masters need. */
 export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): LedgerCounts => counts;
 
 type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;

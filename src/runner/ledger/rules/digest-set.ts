@@ -1,6 +1,9 @@
 import { HashIndex } from './hash-index.ts';
 
-/** Lookups use a linear scan this many times, which costs about as much as building an index. */
+/**
+ * The first lookups, up to this many, use a linear scan. Together they cost about as much as
+ * building the index that later lookups use.
+ */
 const PASSES_MAX = 32;
 
 /**

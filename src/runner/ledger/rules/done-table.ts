@@ -1,10 +1,10 @@
 /**
  * A compact binary table of the done items in one shard. An item's identity is its input's path or
- * name, and its revision is the version of the command that it ran. Each item takes:
+ * name, and its revision is the version of the command that it ran. Each item takes (in bytes):
  *
- * - a 60-byte row: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ 1 + index of its
- *   result record, or 0 (4)
- * - a 12-byte mark, which is the mutable part: selection (4) ‖ digest of size and mtime (8)
+ * - a 60-byte row: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ record number (4),
+ *   which is the 1-based index of its result record's digest, or 0 if it has none
+ * - a 12-byte mark, which is the mutable part: selection (4) ‖ digest of size, mtime and inode (8)
  * - 8 bytes in a hash index that is between 3/8 and 3/4 full
  * - 32 bytes for the digest of its result record, if it has one
  *
@@ -98,7 +98,7 @@ class Pages {
 export interface DoneRow {
   readonly id: Uint8Array;
   readonly token: number;
-  /** Null if the item has no result. */
+  /** The digest of the result record, or null if the item has no such record. */
   readonly record: Uint8Array | null;
   /** 0 if the item ran in format 1, which recorded no revisions. */
   readonly revision: number;
@@ -178,7 +178,10 @@ export class DoneTable {
     return this.marks.at(entry);
   }
 
-  /** `record` is hex, or '' if the item has no result. */
+  /**
+   * Describes the row's successful attempt. `record` is the hex digest of its result record, or ''
+   * if it has none.
+   */
   ending(entry: number): { token: number; revision: number; record: string } {
     const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
     const record = this.recordOf(entry);

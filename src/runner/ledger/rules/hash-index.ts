@@ -6,7 +6,9 @@ const SLOTS_MIN = 16;
 export const dataViewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, byteLength);
 
-/** The view is valid only during the call. */
+/**
+ * Receives an item's key as the bytes of `key` at offset `at`. They are valid only during the call.
+ */
 export type KeyVisitor = (key: DataView, at: number) => void;
 
 export const keyText = (key: DataView, at: number): string =>

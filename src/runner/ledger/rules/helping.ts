@@ -3,8 +3,9 @@
  * preferred shards are empty, and when [P-148].
  *
  * A helper must first read the shard's log. If all idle masters did that for the last few items,
- * the reads would occupy the server for longer than the items take to run. Helpers are therefore
- * admitted in turns.
+ * the reads would occupy the server for longer than the items take to run. Helpers therefore start
+ * in turns, a few at a time. Each turn lasts long enough for their claims to appear in the item
+ * counts that the root master reports.
  */
 import { pollMsForViewSize } from '../../../coordinator/members/rules/intervals.ts';
 import { spreadOf } from './shard-owners.ts';
@@ -20,7 +21,10 @@ const CHOICES = 32;
 const HELPERS_PER_SHARD = 8;
 /** A claim appears in the root master's report after about this many poll intervals. */
 const POLLS_PER_TURN = 4;
-/** A turn grows by one poll interval for every this many transactions that a helper must read. */
+/**
+ * A turn is extended by the time needed to read the log, estimated at this many transactions per
+ * poll interval.
+ */
 const READS_PER_POLL = 64;
 const READ_POLLS_MAX = 8;
 /** Bounds the wait for an item that only one master can run. */
@@ -40,13 +44,14 @@ export interface HelperDemand {
   readonly shards: number;
   /** The number of transactions that this helper would have to read. */
   readonly unread: number;
-  /** The number of logs that this helper has read unsuccessfully since it last found an item. */
+  /** How many shards this helper has read without finding an item, since it last claimed one. */
   readonly misses: number;
 }
 
 /**
- * How long a helper waits for its turn. Each turn admits about one master per spare item. The
- * counts are seconds old, so every busy worker is assumed to have taken one more item since.
+ * How long a helper waits for its turn. Each turn admits about one master per item that is expected
+ * to be still pending. The counts are seconds old, so every busy worker is assumed to have taken
+ * one more item since.
  */
 export const helperWaitMs = (rank: number, demand: HelperDemand): number => {
   const { masters, leased, pending, shards, unread, misses } = demand;

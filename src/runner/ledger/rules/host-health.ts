@@ -28,8 +28,8 @@ interface MemberHealth {
   /** Quick failures since the last success. */
   failures: number;
   /**
-   * The longest streak of quick failures that ended in a success. It shows how long a streak bad
-   * items can cause on a healthy host.
+   * The longest streak of quick failures that was followed by a success. A streak of this length
+   * can evidently be caused by bad items alone.
    */
   longest: number;
   last: ObservedFailure | null;

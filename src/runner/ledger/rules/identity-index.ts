@@ -1,7 +1,7 @@
 /**
  * Looks up a shard's held (leased or committing) and done items by input identity, that is, by path
- * or name. Done items are in a chained hash table keyed by a prefix of the identity's digest, which
- * takes at most 16 bytes per row.
+ * or name. Each done item is a row of the `DoneTable`. The rows are indexed by a chained hash
+ * table, keyed by a prefix of the identity's digest, which takes at most 16 bytes per row.
  */
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';

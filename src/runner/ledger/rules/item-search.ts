@@ -1,6 +1,7 @@
 /**
- * Prefilters a shard's items that are not done, so that a search decodes only a few of them. Each
- * function may yield false positives, which the caller must filter out.
+ * Prefilters a shard's items that are not done. Most are stored compressed (pack.ts), and these
+ * filters let a search decode only a few of them. Each function may yield false positives, which
+ * the caller must filter out.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { ItemTable } from './item-table.ts';

@@ -128,8 +128,9 @@ export class ItemTable {
   }
 
   /**
-   * Whether the job may hold the only copy of the item's input, as with `--feedback`. A done row
-   * records only whether the item was a named input, so this is true for all other done items.
+   * Whether the item may be adopted, as with `--feedback`, in which case the job may hold the only
+   * copy of its input. A done row has no `adopted` flag, so this is true for every done item
+   * without a named input.
    */
   mayBeAdopted(item: string): boolean {
     const state = this.unlessDone(item);
@@ -261,7 +262,7 @@ export class ItemTable {
     }
   }
 
-  /** The items that were granted or cancelled at least once. */
+  /** The items that were leased or cancelled at least once. */
   *started(): Entries {
     yield* this.held;
     yield* this.packedWhere(FLAG.started);

@@ -1,7 +1,8 @@
 /**
- * Implements the `keep` operation, which reselects all finished items of an earlier selection at
- * once and lists only the exceptions. A run's writes are thus proportional to what changed. If the
- * input list is unchanged, `keep` also reselects the pending items (selection/whole-list.ts).
+ * Implements the ledger's `keep` operation. Each run must add its items to a new selection. Instead
+ * of one `select` per item, a `keep` reselects all finished items of an earlier selection at once,
+ * and lists only the exceptions. A run's writes are thus proportional to what changed. If the input
+ * list is unchanged, `keep` also reselects the pending items (selection/whole-list.ts).
  *
  * Guarantee: it selects only items that the run has "named", meaning found among its inputs. The
  * exceptions are computed from exactly the state to which the transaction applies, so concurrent
@@ -21,7 +22,7 @@ export type KeptShare = NonNullable<Keep['share']>;
 export const KEEPS_MAX = 64;
 export const EXCEPTIONS_MAX = 50_000;
 
-/** Row numbers in the done table and in the packed table. */
+/** Row numbers of done items (in done-table.ts) and of failed items (in packed-table.ts). */
 interface Rows {
   readonly done: readonly number[];
   readonly failed: readonly number[];
@@ -61,8 +62,8 @@ export const coveredKeys = (items: ItemTable, keep: Pick<Keep, 'from' | 'share'>
   keysOf(items, finishedRows(items, keep));
 
 /**
- * Builds a `keep` without exceptions. `pending` is set only if there are pending items, because it
- * requires a format capability.
+ * Builds a `keep` without exceptions. `pending` is set only if there are pending items, because
+ * that field is a format extension that older releases cannot read.
  */
 export const keepOfAll = (items: ItemTable, from: number): Keep => {
   const [pending] = items.packed.where(FLAG.pending, coversRow({ from }));

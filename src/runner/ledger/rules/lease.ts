@@ -12,9 +12,9 @@
  * - pending, leased -> failed: cancel
  * - pending, failed -> done: a new selection restores a previous result (retained.ts)
  *
- * A token is the number of leases granted for the item, and a request with any token but the latest
- * is refused. These functions do not guard against concurrent writers. The transaction log
- * (ledger.ts) does, by giving each transition exactly one predecessor.
+ * A grant is the issuing of one lease, and a lease's token is the item's number of grants so far. A
+ * request with any token but the latest is refused. These functions do not guard against concurrent
+ * writers. The transaction log (ledger.ts) does, by giving each transition exactly one predecessor.
  */
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { assignInput } from '../../../base/records/items/item-input.ts';
@@ -113,7 +113,7 @@ export const missItem = (
   return { ...item, phase: 'pending', owner: '', attempts, reason: why, unseenBy };
 };
 
-/** Whether this member has missed the item's input while another member has not tried yet. */
+/** Whether this member could not find the item's input, while another member has not tried yet. */
 export const isForOthers = ({ unseenBy }: ItemState, actor: Actor): boolean =>
   unseenBy?.includes(actor.incarnation) === true &&
   [...actor.members].some((member) => !unseenBy.includes(member));
@@ -319,8 +319,9 @@ export const expiringWith = (
 };
 
 /**
- * Ends the lease of an owner that left the view, and always counts the attempt. Used for view
- * operations without the `lone` flag; otherwise see `loseItem`.
+ * Ends the lease of an owner that left the view, and always counts the attempt. This is the rule
+ * for logs from older releases, whose `view` operations lack the `lone` flag. `loseItem` has the
+ * current rule.
  */
 export const expireItem = (item: ItemState): ItemState => ({
   ...item,

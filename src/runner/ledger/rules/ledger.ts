@@ -72,7 +72,10 @@ export interface ShardState {
    * highest value.
    */
   applied: number;
-  /** The coverage features of all added items. */
+  /**
+   * The coverage features (bits of an exploration's coverage map) that `add` operations have
+   * recorded.
+   */
   readonly features: Set<number>;
   readonly items: ItemTable;
   /** Invariant: an item that is not done is in exactly the index that `phaseIndexOf` returns. */
@@ -192,10 +195,11 @@ export class Draft {
   }
 
   /**
-   * Enters a view, ending the leases of the masters that it drops. With `lone`, an item that was
-   * lost twice runs alone; without it, every loss counts as an attempt. Items of `stopped` masters
-   * count as interrupted rather than lost. If the view starts a new selection, results retained
-   * during a rerun are restored.
+   * Enters a view, ending the leases of the masters that it drops. With `lone`, which this release
+   * always sets, an item runs alone once two masters have died while holding it. Without `lone`,
+   * each such death counts as an attempt. The items of masters that were asked to stop (`stopped`)
+   * count as interrupted instead. If the view starts a new selection, items that are waiting for a
+   * rerun get their previous results back (retained.ts).
    */
   enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
     if (selection > this.selection)
@@ -268,7 +272,8 @@ export class Draft {
     for (const item of isWanted.among?.(this.base) ?? this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
-      // Every claim scans past the items that this host cannot run, so cache them in decoded form.
+      // Every claim scans past the items that this host cannot run, so cache them instead of
+      // decompressing them each time.
       else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
     }
     for (const [item, state] of this.changes)

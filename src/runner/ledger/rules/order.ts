@@ -19,7 +19,10 @@ export interface Priority {
 /** Larger than every position, and small enough for V8 to store without a heap allocation. */
 const LAST = 2 ** 30 - 1;
 
-/** `position` is stored only where it differs from the parameter "#", which never changes. */
+/**
+ * An item's position in the current input list. The parameter "#" holds its original position and
+ * never changes, so `position` is stored only if the item has moved.
+ */
 export const positionOf = ({
   position,
   parameters,
@@ -98,7 +101,10 @@ export const sharesOf = (
 
 const BLOCK_ROWS_MAX = 512;
 
-/** The numbers of a shard's pending rows in start order. A row that arrived later has a higher number. */
+/**
+ * A shard's pending items in start order, each represented by its row number in packed-table.ts. An
+ * item that arrived later has a higher row number.
+ */
 export class PendingQueue {
   /** Sorted, and split so that a change moves few rows. Invariant: no block is empty. */
   private readonly blocks: number[][] = [];

@@ -1,7 +1,7 @@
 /**
  * A pack is a compressed block of up to 128 pending, failed or withdrawn items, with the same
  * layout in memory and on disk. Each item has a fixed-size row with the fields needed for counting,
- * ordering and searching:
+ * ordering and searching (sizes in bytes):
  *
  * key (32) ‖ prefix of its identity digest (8) ‖ selection (4) ‖ turn (4) ‖ parameter "#" (4) ‖
  * hash of its name (2) ‖ hash of its basename (2) ‖ rank (1) ‖ flags (1) ‖ line number (1)
@@ -10,8 +10,9 @@
  * start order within that rank (order.ts). The item's full state is one line of JSON in the pack's
  * deflated text, which is decoded on demand.
  *
- * Rows are immutable, except that the flags are zeroed when the item is removed, and that the
- * `keep` operation raises the selection. The row's selection overrides the one in the JSON.
+ * Rows are immutable, with two exceptions: the flags are zeroed when the item is removed, and the
+ * selection number is raised when a run reselects items in bulk (kept.ts). The row's selection
+ * number overrides the one in the JSON.
  */
 import { basename } from 'node:path';
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
@@ -53,9 +54,9 @@ export const FLAG = {
   pending: 1,
   failed: 2,
   withdrawn: 4,
-  /** The item has a `delay`. */
+  /** The item has a retry delay. */
   delayed: 8,
-  /** The item was granted or cancelled at least once. */
+  /** The item was leased or cancelled at least once. */
   started: 16,
   /** The item is a named input, rather than one added by a command or program. */
   input: 32,
@@ -113,7 +114,7 @@ export class Pack {
   allFlags = 0;
   private valueCharacters = 0;
   private readonly rows: Buffer;
-  /** Null while `states` has the only copy of the states. */
+  /** The deflated JSON lines. Null until the entries of `states` have been compressed. */
   private text: Uint8Array | null = null;
   private lines: readonly string[] | null = null;
   /** The decoded states, indexed by line number. */
@@ -249,7 +250,9 @@ export class Pack {
     return this.view.getInt32(row * ROW_BYTES + IDENTITY_AT);
   }
 
-  /** Throws E_RECORD. The state stays in memory until `shrink`. */
+  /**
+   * Decodes a row's full state, and caches it until `shrink`. Throws E_RECORD if it is malformed.
+   */
   state(row: number): ItemState {
     const line = this.view.getUint8(row * ROW_BYTES + LINE_AT);
     const state = (this.states[line] ??= this.parse(this.key(row), line));

@@ -91,16 +91,22 @@ interface Steered {
   readonly position?: number;
 }
 
-/** See runner/steering/held-cancels.ts. */
+/**
+ * A request to cancel items that no master had listed yet. It is applied when they are selected
+ * (runner/steering/held-cancels.ts).
+ */
 export interface HeldCancel {
   readonly position: number;
-  /** Items already selected by a later selection than this are not cancelled again. */
+  /** An item whose selection number is higher than this is not cancelled again. */
   readonly selection: number;
   readonly reason: string;
 }
 
 export type LedgerRequest =
-  /** Writes only the view operation, if the shard has not entered the view yet. */
+  /**
+   * Writes only the `view` operation, which excludes the writers of earlier views. Does nothing if
+   * the shard has already entered the view.
+   */
   | { readonly kind: 'fence' }
   /** Selects the items, and adds those that are new. With `cancel`, none of them becomes pending. */
   | ({
@@ -126,7 +132,7 @@ export type LedgerRequest =
       readonly isWanted?: ClaimPredicate;
     }
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
-  /** Withdraws a pending item that has had `token` grants. */
+  /** Withdraws a pending item, provided that its latest token is still `token`. */
   | { readonly kind: 'retract'; readonly item: string; readonly token: number }
   /** Reopens the item if it has finished, claims it under `token` and ends that attempt, all in one transaction. */
   | {
@@ -143,7 +149,10 @@ export type LedgerRequest =
   | ({ readonly kind: 'cancel'; readonly item: string; readonly reason: string } & Steered)
   /** Makes a failed item pending again, at most once for each stored request. */
   | ({ readonly kind: 'retry'; readonly item: string } & Steered)
-  /** Always writes a transaction, whose success proves that the writer has read the whole shard. */
+  /**
+   * Records how much of the request log has been applied. This always writes a transaction, whose
+   * success proves that the writer has read the whole shard.
+   */
   | OperationOf<'applied'>;
 
 export type LedgerRequestOf<Kind extends LedgerRequest['kind']> = Extract<
@@ -277,8 +286,9 @@ const inputBytes = ({
 /** An upper bound of the bytes of one add operation. */
 export const addedBytes = (item: NewItem): number => OPERATION_BYTES + inputBytes(item);
 
-// Two operations and half the bytes are reserved for the `view` and `roll` operations and the
-// enclosing record.
+// The space for requests in a transaction. Two operations and half the bytes are reserved for the
+// enclosing record and for the operations that enter a view (`view`) and start a new transaction
+// directory (`roll`).
 export const REQUEST_OPERATIONS_MAX = TRANSACTION_OPERATIONS_MAX - 2;
 export const REQUEST_BYTES_MAX = TRANSACTION_BYTES_MAX / 2;
 
@@ -431,8 +441,8 @@ const selectionOperationFor = (
   if (isUnread && known.phase === 'done') return { kind: 'select', item };
   const named = isUnread ? known : found;
   if (kind === 'again') {
-    // Only a retry preserves `{#}`. A rerun renumbers done items, whose old number is not in the
-    // table, so it must renumber failed items too.
+    // Only a retry preserves `{#}`. A rerun assigns new numbers to done items, because the ledger's
+    // state does not retain their old ones, so it must renumber failed items too.
     const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
     return {
       kind,

@@ -12,7 +12,7 @@ import { upgradeRevisions } from '../../../base/records/legacy/revisions.ts';
 import { escapeRawBytes } from '../../../base/strings/bytes.ts';
 import { editedPrograms } from './programs.ts';
 
-/** The part of a revision's record that a run's command line determines. */
+/** The fields of a revision that are determined by a run's command line. */
 export type RevisionRequest = Pick<
   Revision,
   'command' | 'sha256' | 'programs' | 'rerun' | 'declared'

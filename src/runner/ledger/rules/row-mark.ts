@@ -1,8 +1,10 @@
 /**
- * The mark is the mutable part of a done item's row (done-table.ts), which later runs update:
+ * Each done item is stored as a compact binary row (done-table.ts). The mark is the mutable part of
+ * that row, which later runs update:
  *
- * - 4 bytes: the item's selection number, big-endian
- * - 8 bytes: a prefix of the SHA-256 of its file's "<size> <time> <inode>", or zeros
+ * - 4 bytes: the number of the last selection that included the item, big-endian
+ * - 8 bytes: a prefix of the SHA-256 of the input file's "<size> <mtime> <inode>", or zeros if
+ *   unknown
  */
 import { hash } from 'node:crypto';
 import type { SizeAndTime } from '../../../base/records/items/item-input.ts';

@@ -22,7 +22,7 @@ export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number
 export const isSetAside = (item: ItemState, selection: number): boolean =>
   (item.phase === 'pending' || item.phase === 'failed') && !isSelected(item, selection);
 
-/** A committing item counts, because its commit is irreversible. */
+/** Whether the item has a result. A committing item counts, because its commit is irreversible. */
 export const hasResult = ({ phase }: ItemState): boolean =>
   phase === 'done' || phase === 'committing';
 

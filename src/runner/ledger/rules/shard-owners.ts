@@ -18,7 +18,10 @@ export type StatusReport = NonNullable<WorkReport['shown']>;
 /** The root master's summary of all members' reports. */
 export type ViewReport = NonNullable<WorkReport['all']>;
 
-/** Ignores `shown`, because a change that is only displayed is not worth a write. */
+/**
+ * Compares two reports. Ignores the display-only field `shown`, because a change there is not worth
+ * rewriting the state file.
+ */
 export const isSameReport = (a: WorkReport, b: WorkReport | null): boolean =>
   JSON.stringify({ ...a, shown: undefined }) === JSON.stringify({ ...b, shown: undefined });
 
@@ -40,8 +43,8 @@ const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
 
 /**
- * The preferred shard of a member that owns none. It varies with the view, because successive
- * replacement masters all join with the same rank.
+ * The shard from which a member claims first if it owns none. It varies with the view, because
+ * successive replacement masters all join with the same rank.
  */
 export const sharedShard = ({ rank, view }: ViewRank, shards: number): number =>
   (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;

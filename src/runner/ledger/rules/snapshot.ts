@@ -34,7 +34,7 @@ import {
   type ParsedLines,
 } from './snapshot-lines.ts';
 
-/** Runs all steps without a pause. */
+/** Runs a generator to completion synchronously, and returns its result. */
 export const atOnce = <T>(steps: Generator<void, T>): T => {
   let step = steps.next();
   while (step.done !== true) step = steps.next();

@@ -2,8 +2,9 @@
  * Digests for checking whether data derived from a ledger is still valid. They do not change when a
  * run merely reselects the same items. They guard against accidents, not forgery.
  *
- * Each is a sum of per-item hashes, because the order of the rows depends on which files a reader
- * loaded.
+ * Each digest is a sum of per-item hashes, which makes it independent of order. That matters
+ * because done items are rows in a table (done-table.ts), whose order depends on which ledger files
+ * a reader loaded.
  */
 import { hash } from 'node:crypto';
 import { RECORD_BYTES, STORED_ROW_BYTES } from './done-table.ts';
@@ -47,7 +48,8 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
   const row = new DataView(new ArrayBuffer(STORED_ROW_BYTES + RECORD_BYTES));
   const sums = { attempts: new Sum(), items: new Sum() };
   for (let entry = 0; entry < done.count; entry++) {
-    // Skip superseded rows, which a reader lacks if it loaded an incremental snapshot.
+    // Skip rows that a later result of the same item has superseded, because a reader that loaded
+    // an incremental snapshot may not have them.
     if (!done.isNewest(entry)) continue;
     rows.store(entry, row, 0);
     const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
@@ -86,8 +88,8 @@ const attemptsText = ({ items }: ShardState, sum: Sum): string =>
   JSON.stringify([items.size - items.notDone, sum]);
 
 /**
- * If the shard has unfinished items, the digest of its last transaction is used for `items`, since
- * the next run will change it anyway.
+ * Computes a shard's digests. If the shard has unfinished items, the next run will change it
+ * anyway, so `items` is simply the digest of its last transaction.
  */
 export const shardDigests = (state: ShardState): ShardDigests => {
   const { pending, leased, committing, selection, last } = state;

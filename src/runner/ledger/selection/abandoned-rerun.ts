@@ -1,8 +1,8 @@
 /**
- * Warns when a `--rerun all` was left unfinished. A later run with different options keeps the
- * results that the rerun did not replace. Nothing may mark those as outdated, so the run reports
- * their number. The warning is repeated only if a run keeps more of them, such as a full run after
- * a trial on a few inputs.
+ * Warns when a `--rerun all` was left unfinished. A later run with different options reuses the
+ * results that the rerun did not replace. Those results are not necessarily flagged as outdated, so
+ * the run reports how many there are. The warning is repeated only if a run reuses more of them,
+ * such as a full run after a trial on a few inputs.
  *
  * A revision is one version of the job's command, including its `--rerun` mode.
  */
@@ -19,7 +19,7 @@ import { listWithRetry, type ReadPorts } from '../../../base/async/record-reader
 
 interface AbandonedRevision {
   readonly revision: number;
-  /** The highest number of kept results reported so far. */
+  /** The highest number of unreplaced results reported so far. */
   readonly reported: number;
 }
 
@@ -48,7 +48,7 @@ export const findAbandonedRevision = async (
 };
 
 interface UnreplacedResults {
-  /** The results of the selection that are older than the revision. */
+  /** The number of selected items whose result predates the abandoned revision. */
   readonly count: number;
   /** Whether the job has such results outside the selection. */
   readonly hasOthers: boolean;
@@ -86,9 +86,11 @@ export const markReported = async (
 };
 
 /**
- * Marks a rerun's revision as ended, once all its items have finished. However, if failed items of
- * a `--rerun all` still retain their old results, this starts a revision without `--rerun` instead,
- * so that the rerun counts as abandoned and is not resumed.
+ * Marks a rerun's revision as ended. Call this once all its items have finished.
+ *
+ * The exception is a `--rerun all` in which some items failed and still have their old results. In
+ * that case, this starts a new revision without `--rerun`, so that the rerun counts as abandoned
+ * and is not resumed.
  */
 export const endRerun = async (
   ports: ReadPorts,

@@ -38,9 +38,10 @@ export interface JobOptions {
 }
 
 /**
- * Creates each shard's first segment (directory of transactions). It is named after the job's
- * creator and created before the job record, so no master can recreate it after compaction has
- * removed it, even with a stale listing.
+ * Creates each shard's first segment (directory of transactions). Its name includes `origin`, the
+ * ID of the master that creates the job, and it is created before job.json. No other master can
+ * therefore recreate the segment after compaction has removed it, even with a stale directory
+ * listing.
  */
 export const createLedger = async (
   directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,

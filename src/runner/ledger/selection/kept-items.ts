@@ -39,14 +39,15 @@ export class KeptItems {
   }
 
   /**
-   * Selects the collected items. This writes either their keys or the keys of all other finished
-   * items, whichever are fewer. `share` is the part of the inputs that this master scanned.
+   * Selects the collected items. The transaction lists either their keys or, if that is shorter,
+   * the keys of the finished items to leave out. `share` identifies the part of the inputs that
+   * this master scanned.
    */
   async write(share?: KeptShare): Promise<void> {
     const all = [...this.named];
     this.named = new Map();
-    // With several masters, write the shards sequentially. Each master then starts at a different
-    // shard and holds one lock at a time.
+    // With several masters, write the shards sequentially, so that the masters spread over
+    // different shards and each holds only one lock at a time.
     if (share !== undefined)
       for (const [shard, named] of all) await this.writeShard(shard, named, share);
     else await Promise.all(all.map(([shard, named]) => this.writeShard(shard, named)));

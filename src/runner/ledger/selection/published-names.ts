@@ -2,9 +2,10 @@
  * Tracks the latest content that an agent's program has published (added as an input) under each
  * name.
  *
- * A new item stores its publication time in `watchedNs`, which readers compare as they do for
- * watched files. If the job already has the content, no transaction is written and the item must
- * not run again. The time is then recorded in the name of an empty marker directory instead.
+ * A new item stores its publication time in `watchedNs`. Readers compare these times to find the
+ * latest version of a name, as they do for `--watch` inputs. If the job already has the content,
+ * the item must not run again, so nothing is written to the ledger. The time is then recorded in
+ * the name of an empty marker directory instead.
  */
 import type { SharedDirectory } from '../../../base/ports/directory.ts';
 import { withRetry } from '../../../base/async/retry-policy.ts';
@@ -64,8 +65,8 @@ export class PublishedNames {
   }
 
   /**
-   * Loads the existing publications. The names of done items must be read from their completion
-   * records.
+   * Loads the existing publications. A shard's state omits the names of done items, so those are
+   * read from the transactions that finished them.
    */
   async load(states: readonly ShardState[]): Promise<void> {
     const [directory, epoch] = [this.#directory, this.#epoch];

@@ -82,8 +82,9 @@ export const listInJob = async (
 };
 
 /**
- * Resolves to a function that returns a selection's digest of input options. If a selection has
- * none, as in format 3, the digest of the next selection that has one is used.
+ * Resolves to a function that maps a selection number to the digest of its input options.
+ * Selections stored in job format 3 have no digest, and use that of the next selection that has
+ * one.
  */
 export const inputOptionsOf = async (
   directory: Pick<SharedDirectory, 'listFresh'>,

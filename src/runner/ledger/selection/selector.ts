@@ -3,6 +3,9 @@
  * reselects existing ones. With `--feedback`, it also reselects their descendants: the items
  * created from their output. It works on both the live ledger and a dry run's copy.
  *
+ * An item's key is normally the digest of its content. A twin is an input with the same content as
+ * an existing item but a different name; its key covers both name and content.
+ *
  * Invariant: an item with a result is selected only after the files that it produced. So if a
  * master dies halfway, the next run that includes the input still reaches every unselected
  * descendant.
@@ -65,8 +68,8 @@ export interface SelectorLedger extends Shards {
 /** The maximum number of result records read in parallel. */
 const READS_AT_ONCE = 16;
 /**
- * Jobs with fewer items reselect them individually rather than in bulk. That takes only a few
- * kilobytes, and does not require the `kept-items` format capability.
+ * Jobs with fewer items than this reselect them individually rather than in bulk. That takes only a
+ * few kilobytes, and the job stays readable by releases without the `kept-items` format extension.
  */
 export const KEPT_ITEMS_MIN = 100;
 
@@ -79,11 +82,11 @@ export class Selector {
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
   /**
-   * Resolves when the possible descendants of missing results are selected. Null until a result is
-   * missing.
+   * The promise of the single call to `selectAllProduced`. Null until a parent's result is found to
+   * be missing.
    */
   private unfollowed: Promise<void> | null = null;
-  /** The first list position of each batch that is being written. */
+  /** For each batch of items being written, its lowest position in the input list. */
   private readonly arriving = new Set<{ readonly position: number }>();
 
   constructor(options: SelectorOptions, ledger: SelectorLedger) {
@@ -105,10 +108,9 @@ export class Selector {
   }
 
   /**
-   * Adds or selects items. The first input with a given content uses the content's digest as its
-   * key; later ones (twins) get a key that also covers their name. A file that a command produced
-   * is accepted only if its parent is selected. After `signal` aborts, items whose descendants were
-   * not all found stay unselected.
+   * Adds new items and selects existing ones. A file that a command produced is accepted only if
+   * its parent is selected. After `signal` aborts, items whose descendants were not all found stay
+   * unselected.
    */
   async add(items: readonly NewItem[], signal?: AbortSignal): Promise<Added> {
     const bad = items.find((item) => !isNewItem(item)) ?? null;
@@ -135,9 +137,10 @@ export class Selector {
   }
 
   /**
-   * Queues in `kept` the finished items that only need reselecting, and returns the rest for `add`.
-   * Nothing is queued with `--feedback`, where descendants must be selected first, or in a job's
-   * first selection.
+   * Queues finished items that only need reselecting, so that `this.kept` can select them in bulk.
+   * Returns the remaining items, which the caller passes to `add`. Nothing is queued in a small
+   * job, in a job's first selection, or with `--feedback`, where descendants must be selected
+   * first.
    */
   noteKept(items: readonly NewItem[]): readonly NewItem[] {
     const { filesOf, keptItemsMin = KEPT_ITEMS_MIN } = this.options;
@@ -290,8 +293,9 @@ export class Selector {
         const state = items.get(item);
         invariant(state !== undefined, 'an indexed item is known');
         const { phase, selection = 0, content = item } = state;
-        // The table of done items lacks a twin's content digest, so the file of an item that will
-        // be rerun must be read again.
+        // An outdated item does not count as finished, which forces its file to be hashed again.
+        // The rerun needs the content digest, and the table of done items does not store it for
+        // twins.
         const isFinished = phase === 'done' && !isOutdated(item, state, rule);
         const isUnchanged =
           phase === 'done'
@@ -319,15 +323,15 @@ export class Selector {
   }
 
   /**
-   * Selects unfinished items as they are found, so that workers can start, and then finished ones
-   * from the deepest level up.
+   * Selects items and their descendants. Unfinished items are selected as they are found, so that
+   * workers can start. Finished items are selected afterwards, children before parents.
    */
   private async addWithDescendants(
     items: readonly NewItem[],
     rule: RerunRule,
     signal?: AbortSignal,
   ): Promise<Added> {
-    // The first selection of a job has no earlier results to follow.
+    // Descendants exist only with `--feedback`, and only after the job's first selection.
     if (this.options.filesOf === undefined || this.selection <= 1) return this.name(items, rule);
     await this.ledger.readAll();
     const tally = noTally();
@@ -434,8 +438,7 @@ export class Selector {
   }
 
   /**
-   * Whether an item that precedes this one in the input list may still be being written to another
-   * shard.
+   * Whether an item that precedes this one in the input list may not have reached its shard yet.
    */
   isAheadOfList(item: ItemState): boolean {
     for (const { position } of this.arriving) if (position < positionOf(item)) return true;

@@ -32,7 +32,8 @@ export const sourceCatalog = (
   let latest = 0;
   return {
     update: async (change) => {
-      // Create the directory before listing it, because a client caches the absence of a name.
+      // Create the directory before listing it, because a file system client may cache a failed
+      // lookup.
       if (latest === 0) await directory.makeDirectory(layout.sources(epoch));
       for (;;) {
         const known = await readSources(ports, epoch, latest);

@@ -1,9 +1,10 @@
 /**
  * Reselects all the items of an unchanged input list at once [P-323].
  *
- * Guarantee: exactly the list's items are selected. This is verified against the ledger alone: the
- * items remaining in the earlier selection must match the list's checksum. Any item that another
- * run has since added, withdrawn or reselected changes the checksum.
+ * Each item records the last selection that included it. The shortcut applies only if the items
+ * still in the list's earlier selection match the list's checksum, which guarantees that exactly
+ * the list's items are selected. The check needs only the ledger, and fails if another run has
+ * since added, withdrawn or reselected any of them.
  */
 import type { SelectedList } from '../../../base/ports/inputs.ts';
 import { KeyChecksum } from '../rules/key-checksum.ts';

@@ -1,12 +1,16 @@
 /**
- * Schedules the compaction of a shard's log. The log is split into directories called segments. A
- * roll closes the current segment, after which a snapshot is written, and segments covered by two
- * snapshots are retired (removed). This also decides when a large shard gets a new image, which is
- * a fast-loading binary snapshot.
+ * Schedules the compaction of a shard's log, which is split into directories called segments.
+ * Compaction has three steps:
+ * 1. A roll transaction closes the current segment.
+ * 2. A snapshot of the shard is written.
+ * 3. Segments covered by two snapshots are retired (removed).
  *
  * A snapshot is due when the log has grown by the snapshot's estimated size, so all snapshots
  * together cost no more bytes than the log. It is also due after a fixed number of transactions,
  * which bounds the log however large the snapshot is.
+ *
+ * This file also decides when a large shard gets a new image, which is a binary snapshot that loads
+ * faster.
  */
 import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';
 import { SNAPSHOT_EVERY_FACTOR_MAX } from '../../../base/records/limits.ts';
@@ -23,8 +27,8 @@ const UNPACKED_BYTES = 320;
 const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
 /**
- * Below this number, items are stored as plain lines rather than compressed blocks. That is fast
- * enough, and does not require the `packed-items` format capability.
+ * With fewer items than this, snapshots use plain lines rather than compressed blocks. That is fast
+ * enough, and the job stays readable by releases without the `packed-items` format extension.
  */
 const PACKED_ITEMS_MIN = 16_384;
 /**
@@ -33,8 +37,8 @@ const PACKED_ITEMS_MIN = 16_384;
  */
 const IMPORT_FRACTION_MIN = 0.1;
 /**
- * Replaying a `keep` (a bulk reselection) scans all rows. This many take about as long as loading
- * an image.
+ * A new image is written after this many `keep` operations (bulk reselections). Replaying each one
+ * scans all items, so together they take about as long as loading an image.
  */
 const KEEPS_PER_IMAGE = 64;
 /** A roll is postponed after losing the race for its transaction number this many times. */
@@ -47,9 +51,11 @@ export class Compaction {
   /** The bytes of the transactions since the last roll. */
   #bytes = 0;
   /**
-   * Tracks when the next image is due. `number` is the transaction of this master's last image, or
-   * its position at startup. `bytes` and `keeps` total the transactions since then, including those
-   * replayed at startup, whose size is `inherited`.
+   * Tracks when the next image is due:
+   * - `number`: the transaction of this master's last image, or the end of the log at startup.
+   * - `bytes`, `keeps`: the size of the transactions applied since the last image, and their number
+   *   of `keep` operations.
+   * - `inherited`: the part of `bytes` that was replayed at startup.
    */
   #image = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
@@ -110,9 +116,9 @@ export class Compaction {
   }
 
   /**
-   * An image is due after a snapshot, after many runs, after many inputs were added, or when the
-   * log has grown by the image's size. The last two wait until all inputs are added, because the
-   * image would immediately be outdated.
+   * An image is due after a snapshot, after many bulk reselections, after many inputs were added,
+   * or when the log has grown by the image's size. In the last two cases, writing waits until all
+   * inputs are added, because the image would otherwise be outdated immediately.
    */
   writeImageIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;
@@ -151,8 +157,8 @@ export class Compaction {
   }
 
   /**
-   * Writes the snapshot of a finished segment. If other compaction work is running, it is left to a
-   * later roll.
+   * Writes the snapshot for a closed segment. If other compaction work is running, the snapshot is
+   * skipped until the next roll.
    */
   writeSnapshot(state: ShardState): void {
     const captured = captureShard(state, this.#isPacked(state));

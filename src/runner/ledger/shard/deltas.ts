@@ -108,7 +108,10 @@ export class DeltaWriter {
   readonly #context: LedgerContext;
   readonly #stretchBytes: number;
   #open: OpenRange | null = null;
-  /** The paths of the deltas that existed when the first one was due. */
+  /**
+   * The paths of the existing deltas. They are listed only once, when this writer is first due to
+   * write one.
+   */
   #existing: ReadonlySet<string> | null = null;
   #writing = Promise.resolve();
 

@@ -126,8 +126,9 @@ export class ShardFollower {
   /** The numbers of those transactions. */
   readonly #applied = new Set<number>();
   /**
-   * Set if transactions may have been skipped. `before` is the state that precedes them, or null if
-   * the position itself was skipped.
+   * Set if loading a snapshot may have skipped transactions after the saved position. `before` is
+   * the shard's state before the jump, or null if the reader had not reached the saved position by
+   * then.
    */
   #skipped: { readonly before: ShardState | null } | null = null;
   #mentioning: CompletionsQuery['mentioning'];
@@ -187,7 +188,10 @@ export class ShardFollower {
     this.#checkPosition(this.state.number, this.state.last);
   }
 
-  /** Fetches the transactions that `changes` will search, because `read` has skipped them. */
+  /**
+   * Prefetches the transactions that `read` skipped, because `changes` will search them for
+   * completion records.
+   */
   async prefetch(): Promise<void> {
     const after = this.#position.number;
     if (this.state.number - after > this.#applied.size)
@@ -227,8 +231,8 @@ export class ShardFollower {
     for (const change of this.#mayHaveRestored ? this.#withEarlierEndings(others) : others) {
       const lacksEnding =
         change.kind === 'ended' && change.ending === undefined && change.state.cancelled !== true;
-      // Corruption can hide a completion record from the fast byte search. Reread with digest
-      // checks, which throws in that case.
+      // Skipped transactions are searched as raw bytes, so corruption could hide a completion
+      // record. Reread them with digest checks, which throw if one is corrupt.
       if (lacksEnding && !isChecked) for (const _ of this.#skippedEndings({ checks: 'digest' }));
       isChecked ||= lacksEnding;
       yield change;
@@ -240,7 +244,10 @@ export class ShardFollower {
     return this.#position.hasReopened === true && this.state.selection > this.#position.selection;
   }
 
-  /** Attaches completion records to restored results. Those records precede the saved position. */
+  /**
+   * Attaches completion records to results that were restored when a new selection dropped their
+   * rerun. Those records precede the saved position.
+   */
   *#withEarlierEndings(changes: Iterable<ItemChange>): Generator<ItemChange> {
     const restored = new Map<string, EndedItem>();
     for (const change of changes)
@@ -285,8 +292,9 @@ export class ShardFollower {
       if (operation.kind === 'view' && (operation.selection ?? 0) > selection)
         for (const [item] of items.retained())
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
-      // A bulk reselection (`keep`) needs prior states only if it is from an older selection.
-      // Otherwise its items were already current at the saved position.
+      // For a bulk reselection (`keep`), save the items' prior states only if they come from a
+      // selection older than that of the saved position. Otherwise they were already selected at
+      // that position.
       if (operation.kind === 'keep' && operation.from < this.#position.selection)
         for (const item of coveredKeys(items, operation))
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
@@ -334,7 +342,8 @@ export class ShardFollower {
     const { items } = this.state;
     if (this.#mentioning !== undefined) return yield* items.failures();
     for (const entry of items.started()) {
-      // The done items come last, and decoding them all takes seconds.
+      // Stop early if every done item has been reported. Done items come last, and decoding them
+      // all takes seconds.
       if (entry[1].phase === 'done' && reported.hasAllDone) return;
       yield entry;
     }

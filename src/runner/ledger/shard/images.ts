@@ -1,7 +1,8 @@
 /**
- * Reads and writes images. An image is a binary snapshot of a large shard after any transaction
- * (base/records/items/snapshot-forms.ts), stored in a `.checkpoint` file. Loading it takes less
- * time and memory than loading a regular snapshot and the incremental ones after it.
+ * Reads and writes images. An image is a binary snapshot of a large shard
+ * (base/records/items/snapshot-forms.ts), stored in a `.checkpoint` file. Unlike a regular
+ * snapshot, it can be taken after any transaction. Loading it takes less time and memory than
+ * loading a regular snapshot and the incremental ones after it.
  *
  * Images are only a cache. Readers ignore an image that is damaged or belongs to a different log.
  */
@@ -49,8 +50,9 @@ export const loadImage = async (
   );
   if (!restored.ok || restored.state.number !== number) return null;
   const { state } = restored;
-  // Check that the image belongs to this log. At a snapshot boundary it suffices that the next
-  // segment (transaction directory) exists, because its name is random.
+  // Check that the image belongs to this log. If it coincides with a regular snapshot, it is enough
+  // that the transaction directory it names (`segment`) exists, because that name has a random
+  // part.
   const isOfLog =
     number === snapshot ? names.includes(state.segment) : isInLog(context, state, state);
   return isOfLog ? state : null;

@@ -1,9 +1,11 @@
 /**
- * Fetches transactions from a file server concurrently, for code that then reads them one by one.
+ * Prefetches ledger transactions from a file server concurrently, for code that then reads them one
+ * by one. A shard's transaction files are grouped into directories called segments.
  *
- * Only intact transactions are cached, which never change, and only as long as the state that they have
- * led to. No listing is cached, so a running job cannot outdate the cache. Whatever is missing from it is
- * read as usual, which also reports any error.
+ * The cache cannot go stale while a job runs: it holds no directory listings, only transactions
+ * with a valid digest, and those never change. Each shard's entries are freed together with its
+ * `ShardState` object. A transaction that is not cached is read in the usual way, and any error is
+ * reported then.
  */
 import { mapConcurrently } from '../../../base/async/concurrency.ts';
 import type { Prefetcher, SharedDirectory } from '../../../base/ports/directory.ts';
@@ -30,11 +32,14 @@ interface Range {
 type Directory = Pick<SharedDirectory, 'prefetcher'>;
 
 const FILE_BYTES_MAX = 256 * 1024;
-/** For the one shard that is being searched. */
+/** The cache limit for a shard while its transactions are being searched. */
 const SEARCH_BYTES_MAX = 32 * 1024 * 1024;
-/** For all shards of a job, between searches. */
+/** The cache limit between searches, for all of a job's shards together. */
 const CACHE_BYTES_MAX = 16 * 1024 * 1024;
-/** A longer log is recovered faster from its deltas. */
+/**
+ * The largest log that is prefetched whole. A longer one loads faster from its incremental
+ * snapshots (deltas.ts).
+ */
 const SHORT_LOG = { transactions: 128, bytes: 256 * 1024 };
 
 const NONE: TransactionFiles = new Map();
@@ -72,8 +77,8 @@ const fetchFiles = async (
 };
 
 /**
- * The whole log of each shard, as fresh listings show it. Null for a log that is long, compacted or
- * incomplete. `origin` is the creator of the job.
+ * Fetches the whole log of each shard. The entry is null for a log that is long, compacted or not
+ * fully readable. `origin` is the ID of the master that created the job.
  */
 export const fetchShortLogs = async (
   { directory, knownStates }: LedgerPorts,
@@ -98,7 +103,7 @@ export const fetchShortLogs = async (
   });
 };
 
-/** The paths of a range, without those whose segment was retired. */
+/** The paths of the transactions in a range, except those that compaction has removed. */
 const findPaths = async (
   { list }: Prefetcher,
   { epoch, shard, segment, rolled }: ShardState,
@@ -115,7 +120,10 @@ const findPaths = async (
   });
 };
 
-/** Call this before searching a range for endings, and `trimCache` afterwards. */
+/**
+ * Call this before searching a range of transactions for finished items, and call `trimCache`
+ * afterwards.
+ */
 export const prefetchTransactions = async (
   directory: Directory,
   state: ShardState,
@@ -136,7 +144,10 @@ export const trimCache = (state: ShardState): void => {
   if (bytes > CACHE_BYTES_MAX / state.shards) cache.delete(state);
 };
 
-/** Whether the cache has the whole range in the state's current segment, which then needs no listing. */
+/**
+ * Whether the range lies within the current segment and is fully cached, so that it can be read
+ * without listing a directory.
+ */
 export const isRangeCached = (state: ShardState, range: Range): boolean => {
   const files = cachedTransactions(state);
   if (files.size === 0 || range.after < state.rolled || range.until > state.number) return false;

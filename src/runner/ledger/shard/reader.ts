@@ -1,6 +1,7 @@
 /**
  * Reads the log of one shard: the newest snapshot and the transactions after it, which are grouped
- * into directories called segments. Both masters and outside readers use it.
+ * into directories called segments. It is used both by masters and by commands that only read a
+ * job.
  *
  * An unreadable transaction is reported (E_RECORD), never skipped. A transaction is read only once
  * it is known to exist: from a listing, from a peer's published position, or because writing that
@@ -37,8 +38,8 @@ const READ_PAUSE_MS_MAX = 100;
 const PARALLEL_READS_MAX = 32;
 
 /**
- * A reader that is further behind than this checks for a snapshot first, which costs less than the
- * transactions.
+ * A reader that is more than this many transactions behind checks for a snapshot first, because
+ * loading one is cheaper than replaying them.
  */
 const FAR_TRANSACTIONS = 128;
 
@@ -73,8 +74,9 @@ export class ShardReader {
   }
 
   /**
-   * Reads the whole log as fresh listings show it. With `isDeferred` it only prepares the empty
-   * state, and the log is read when it is first needed. `shortLog` is from `fetchShortLogs`.
+   * Loads the shard's state up to the last visible transaction. With `isDeferred`, it only prepares
+   * an empty state, and the log is read when it is first needed. `shortLog` holds the transactions
+   * that `fetchShortLogs` prefetched.
    */
   async recover(
     origin: string,
@@ -102,7 +104,10 @@ export class ShardReader {
     await this.readListed();
   }
 
-  /** Returns false if the log goes on, in another segment or with an invalid transaction. */
+  /**
+   * Applies prefetched transactions. Returns false if one is invalid or the log continues in
+   * another segment, in which case the caller must read the rest.
+   */
   private replay(files: TransactionFiles): boolean {
     for (const [path, bytes] of files) {
       const opened = openRecord(bytes, TRANSACTION);

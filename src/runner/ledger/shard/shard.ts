@@ -45,9 +45,7 @@ import type { TransactionFiles } from './prefetch.ts';
 
 /** Writers take the lock for this long after they have seen another writer's transaction. */
 const CONTENDED_MS = 2_000;
-/**
- * Without visible contention, at least this many transactions pass between two uses of the lock.
- */
+/** When no other writer is visible, the lock is taken at most once per this many transactions. */
 const UNLOCKED_MAX = 8;
 
 /** A writer that loses this many races in a row waits for the lock again, even if it seems stuck. */
@@ -308,9 +306,9 @@ export class ShardLog {
   }
 
   /**
-   * Creates the next segment's directory under a random name, which is never reused even if the
-   * roll fails. It reads the newest transactions first, because the segment's start number would
-   * otherwise usually be stale.
+   * If a roll is due, creates the next segment's directory. Its name consists of its first
+   * transaction number and a random part, and is never reused even if the roll fails. The newest
+   * transactions are read first, because that number would otherwise usually be stale.
    */
   async #openSegment(): Promise<string | null> {
     if (!this.#compaction.wantsRoll) return null;
@@ -339,8 +337,7 @@ export class ShardLog {
   }
 
   /**
-   * Removes the new segment if the roll failed. That is safe, because no other master knows its
-   * name.
+   * Removes the new segment if the roll failed. That is safe, because no transaction refers to it.
    */
   async #afterRoll(segment: string | null): Promise<void> {
     if (segment === null) return;

@@ -135,8 +135,8 @@ export class Snapshots {
       const path = layout.segment(epoch, shard, name);
       if (await saveCompletions(directory, { epoch, shard, segment: name }, yieldIfDue))
         await directory.retire(path, layout.retiredSegment(epoch, shard, name));
-      // This is safe even if the segment only appears empty to this client, because the server then
-      // refuses to remove it.
+      // The segment appears to be empty. Removing it is safe even if the listing was stale, because
+      // the server refuses to remove a non-empty directory.
       else await directory.removeDirectory(path);
     }
     for (const name of (await this.list()) ?? []) {
@@ -155,12 +155,17 @@ export class Snapshots {
     }
   }
 
-  /** Returns a function that yields to timers whenever a slice of time is over. */
+  /**
+   * Returns a function that yields to the event loop if `SLICE_MS` has passed since it last did so.
+   */
   pacer(): () => Promise<void> {
     return pacer(this.#context.ports.clock, SLICE_MS);
   }
 
-  /** Runs the steps, and yields to timers between slices of time. Throws once the ledger has ended. */
+  /**
+   * Runs a generator to completion, periodically yielding to the event loop. Throws if the ledger
+   * stops or fails in the meantime.
+   */
   async inSlices<T>(steps: Generator<void, T>): Promise<T> {
     const yieldIfDue = this.pacer();
     for (;;) {

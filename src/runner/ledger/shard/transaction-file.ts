@@ -35,10 +35,11 @@ export const createTransaction = async (
     /** The segment's directory. Listing it clears the client's cached absence of a name. */
     readonly folder: string;
     /**
-     * Whether the state has reached this number meanwhile, regardless of the outcome of the call.
+     * Whether a transaction with this number has been applied in the meantime, from this writer or
+     * another.
      */
     readonly isDecided: () => boolean;
-    /** Lists the shard, and loads a snapshot that is ahead of the state if there is one. */
+    /** Lists the shard's directory, and loads a newer snapshot if there is one. */
     readonly goOn: () => Promise<unknown>;
   },
 ): Promise<CreateOnceOutcome | null> => {

@@ -1,8 +1,8 @@
 /**
  * Decides when a master with a time limit stops starting items, and when it kills running ones.
  *
- * Not guaranteed: that an item finishes within the estimate. It is then killed, and runs again
- * later.
+ * Item durations are only estimated. An item that is still running at the deadline is killed, and
+ * runs again later.
  */
 
 /**
@@ -46,8 +46,8 @@ export const measuringMs = (
   const usualMs = graceMs + MEASURING_MS;
   if (limit === null) return usualMs;
   const reserve = reserveMs(limit.totalMs);
-  // Allow some slack, because this master may be stopped by the time limit of another that started
-  // slightly earlier.
+  // Allow some slack, because the stop may come from another master that started slightly earlier
+  // and so reached the same time limit first.
   const isNearLimit = limit.leftMs <= reserve + usualMs;
   return isNearLimit ? Math.max(0, limit.leftMs - LEAVING_SHARE * reserve) : usualMs;
 };

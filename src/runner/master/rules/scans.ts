@@ -1,9 +1,10 @@
 /**
- * Whether a master has added its inputs to the ledger, as a pure state machine. A master scans once
- * when work begins, and again when it takes over the share of another.
- *
- *   unbegun -> scanning <-> imported
- *              scanning  -> abandoned
+ * Tracks whether a master has added its inputs to the ledger, as a pure state machine. A master
+ * scans the inputs once when work starts, and again when it takes over another master's part of
+ * them. The transitions are:
+ * - `unbegun` or `imported` to `scanning`, when a scan is requested
+ * - `scanning` to `imported`, when all requested scans have completed
+ * - `scanning` to `abandoned`, when a scan is interrupted
  *
  * Guarantee: a master that has abandoned a scan never reports its inputs as imported.
  */

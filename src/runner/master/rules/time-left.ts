@@ -6,7 +6,7 @@
  */
 import type { LedgerCounts } from '../../../base/records/items/item.ts';
 
-/** `done` includes committing items. */
+/** `done` includes items whose results are committed but not yet published. */
 type Counters = Pick<LedgerCounts, 'done' | 'failed' | 'pending' | 'leased' | 'setAside'>;
 
 /**
@@ -25,8 +25,9 @@ interface Sample {
 }
 
 /**
- * The number of items that finished between two counts. It excludes the changes at the start of a
- * run, which reopens items and reselects failed ones without doing any work.
+ * The number of items that finished between two samples of the counters. Starting a run also
+ * changes the counters, by reopening items and reselecting failed ones. Those changes are not
+ * counted.
  */
 export const endedBetween = (before: Counters, after: Counters): number => {
   const selected = Math.max(0, (before.setAside ?? 0) - (after.setAside ?? 0));

@@ -52,8 +52,8 @@ export const isDraining = ({ phase }: Gate): boolean => phase === 'draining';
 export const isClaiming = ({ claim }: Gate): boolean => claim === 'in-flight';
 
 /**
- * Whether new ledger changes may start. Changes from attempts already in progress are queued by the
- * ledger itself.
+ * Whether new ledger changes may start. Attempts already in progress need not check this, because
+ * the ledger itself queues their changes.
  */
 export const mayWrite = ({ holds }: Gate): boolean => !holds.has('view') && !holds.has('ballot');
 

@@ -51,8 +51,8 @@ export const isOpen = (state: ImportState): boolean =>
   (state.scans > 0 && state.watch === 'active') || awaitsOthers(state);
 
 /**
- * True while this master must read the names that other masters add, because their listings
- * differed.
+ * True while this master must read the names of the inputs that other masters add, in order to
+ * count them. This is needed only if the masters saw different sets of inputs.
  */
 export const needsNames = ({ phase, names }: ImportState): boolean =>
   phase === 'importing' && names === 'counting';

@@ -23,8 +23,9 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
 
 /**
  * Encodes `keys` in the shorter of two forms: an explicit list, or "all items since selection n,
- * except these". The set may cover additional items only if they are in `named`. Unfinished items
- * are listed as exceptions too, because they may be done by the time the request is applied.
+ * except these". Items in `named` need not be excluded, so the second form may cover them too. All
+ * other items must be listed as exceptions, even unfinished ones, because they may be done by the
+ * time the request is applied.
  */
 export const encodeReusedSet = (
   states: readonly ShardState[],
@@ -65,9 +66,9 @@ export const splitIntoExplicitSets = (keys: readonly string[]): ReusedSet[] =>
  */
 export interface AppliedSet extends ReusedSet {
   /**
-   * Returns true for a selection that a different script started after the request. `since` does
-   * not cover the items in such a selection, so that script first stores an explicit list of the
-   * items that were covered (frontends/executor/earlier-calls.ts).
+   * Returns true for a selection that a different script started after the request was stored. The
+   * `since` form does not cover items in such a selection. So that none are lost, that script first
+   * stores the covered items as an explicit list (frontends/executor/earlier-calls.ts).
    */
   readonly isForeign?: (selection: number) => boolean;
 }

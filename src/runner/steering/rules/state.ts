@@ -26,8 +26,8 @@ export const isItemRequest = ({ kind }: SteeringRequest): boolean =>
   kind === 'cancel' || kind === 'add' || kind === 'retry';
 
 /**
- * The state before a job's first log entry. Stops and the `removal` marker carry over from the
- * previous job, because they apply to the masters of any job in the directory.
+ * The state before a job's first log entry. Stops carry over from the previous job, as does
+ * `removal`, which coordinates with `gc`. Both apply to the masters of any job in the directory.
  */
 export const stateOfNewJob = (
   { lastStop, lastStopNow, stoppedSubmission, removal }: RequestState,

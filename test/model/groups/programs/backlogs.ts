@@ -1,18 +1,21 @@
-/** Programs that keep many operations open. Whatever they begin later must not wait for those. */
+/**
+ * Test programs that keep many operations pending. Operations that they start later must not be
+ * blocked by the pending ones.
+ */
 import type { Communicator, Procedures } from '../../../../src/index.ts';
 import type { TestMember } from '../../../../src/testing/index.ts';
 import { cancel } from '../recorder.ts';
 import { drawMs } from '../scenario.ts';
 import { range, type Program, type Stage } from './stage.ts';
 
-/** The room of one sender in an inbox. */
+/** The inbox quota for each sender. */
 const ROOM = { messages: 1_024, bytes: 8 * 1024 * 1024 };
-/** How many calls may be under way to one member. */
+/** The maximum number of concurrent calls to one member. */
 const CALLS_MAX = 16;
 /** No message has this tag. */
 const UNUSED = 9;
 
-/** A drawn number from `least` to `most`, or `least` in a brief run. */
+/** Returns a random number from `least` to `most`, or `least` in a brief run. */
 const drawCount = ({ random, isBrief }: Stage, least: number, most: number): number =>
   isBrief ? least : least + random.below(most - least + 1);
 
@@ -41,7 +44,10 @@ const expectDeadline = async (
   stage.expect(name, result, null);
 };
 
-/** Rank 0 opens all its receives before rank 1 sends anything. It cancels those that stay without a message. */
+/**
+ * Rank 0 starts all its receives before rank 1 sends anything, and later cancels those that got no
+ * message.
+ */
 const openReceives = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const count = drawCount(stage, 2_000, 4_000);
@@ -85,8 +91,8 @@ const openReceives = async (stage: Stage): Promise<void> => {
 };
 
 /**
- * Rank 1 opens more sends than rank 0 has room for, which takes them only after rank 2 has got through.
- * Rank 1 cancels those beyond `kept`.
+ * Rank 1 starts more sends than its quota in rank 0's inbox allows. Rank 0 receives them only after
+ * a message from rank 2 has arrived. Rank 1 cancels all but the first `kept` sends.
  */
 const fullRoom = async (stage: Stage, by: keyof typeof ROOM): Promise<void> => {
   const { random } = stage;
@@ -126,7 +132,7 @@ const fullRoom = async (stage: Stage, by: keyof typeof ROOM): Promise<void> => {
         placed += 1;
       });
       const later = async (): Promise<void> => {
-        // What a message adds to its padding may cost the room of a few.
+        // Per-message overhead may reduce the number that fit by a few.
         await stage.until(() => placed >= fitting - (by === 'bytes' ? 3 : 0));
         await stage.sleep(500 + drawMs(random, 2_000));
         stage.demand(placed <= fitting, `${placed} messages are in a room for ${fitting}`);
@@ -151,7 +157,10 @@ const fullRoom = async (stage: Stage, by: keyof typeof ROOM): Promise<void> => {
   ]);
 };
 
-/** Rank 1 calls rank 0, which is root. No procedure returns before a message and a collective have passed. */
+/**
+ * Rank 1 makes many calls to root. The procedures block until a message and a collective have
+ * completed.
+ */
 const slowCalls = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const count = drawCount(stage, 4 * CALLS_MAX, 500);

@@ -1,18 +1,27 @@
-/** Task farms: one member hands out tasks and receives from anybody, while its workers leave one by one. */
+/**
+ * Test programs for task farms: one member hands out tasks and receives results from any sender,
+ * while its workers leave one by one.
+ */
 import type { Communicator, MessageFilter, ReceivedMessage } from '../../../../src/index.ts';
 import type { TestMember } from '../../../../src/testing/index.ts';
 import { drawMs } from '../scenario.ts';
 import { range, type Program, type Stage } from './stage.ts';
 
-/** How long all members wait before a receive gives up on an answer that a finished member owes. */
+/**
+ * How long all members must be waiting before a receive gives up on an answer from a member that
+ * has finished.
+ */
 const ALL_IDLE_MS = 5_000;
-/** How long the members may take to find that out. */
+/** The extra time that the members may need to detect that they are all waiting. */
 const NOTICE_MS = 3_000;
 
 interface Task {
   readonly number: number;
   readonly computeMs: number;
-  /** A worker that `retires` answers and leaves unasked. One that `deserts` leaves without an answer. */
+  /**
+   * What the worker does with this task. `retires`: it answers, then leaves without being told to.
+   * `deserts`: it leaves without answering.
+   */
   readonly worker: 'stays' | 'retires' | 'deserts';
 }
 
@@ -26,13 +35,13 @@ const valueOf = (number: number): number => number ** 3 + 1;
 class Farm {
   private readonly stage: Stage;
   private readonly tasks: readonly Task[];
-  /** Some programs repeat each receive after a deadline. */
+  /** If set, each receive has this deadline, and is retried when it expires. */
   private readonly deadlineMs: number | undefined;
   private readonly waiting: Task[];
   /** The task of each worker, by its id. */
   private readonly given = new Map<string, Task>();
   private readonly values: number[] = [];
-  /** When the last result was computed, and when a deserter has left. */
+  /** The times at which the last result was computed and at which a worker deserted. */
   private computedMs = 0;
   private desertedMs = 0;
 
@@ -77,7 +86,7 @@ class Farm {
 
   private async lead(member: TestMember): Promise<void> {
     const { stage, tasks, waiting, given, values } = this;
-    // With a deserter about, the others are kept until every result is there.
+    // If a worker may desert, keep the idle workers until all results have arrived.
     const mayLoseTask = tasks.some(({ worker }) => worker === 'deserts');
     let world = member.communicator();
     const free = world.members.filter((id) => id !== member.id);
@@ -106,7 +115,7 @@ class Farm {
     for (const id of free) await send(id, null);
   }
 
-  /** Null if nobody is left who could send. */
+  /** Receives the next result, or returns null if no remaining member could send one. */
   private async receiveResult(
     member: TestMember,
     world: Communicator,

@@ -1,4 +1,7 @@
-/** Programs whose members join one by one, and add up their shares in the first collective. */
+/**
+ * Test programs whose members join one by one, and add up their shares of a sum in the first
+ * collective.
+ */
 import type { TestMember } from '../../../../src/testing/index.ts';
 import { drawMs } from '../scenario.ts';
 import { range, type Program, type Stage } from './stage.ts';
@@ -10,7 +13,10 @@ const SUM = TERMS.reduce(add);
 const shareOf = (rank: number, size: number): number =>
   TERMS.filter((_, index) => index % size === rank).reduce(add);
 
-/** What a program reads to cut its share. What it does not read, it knows from elsewhere. */
+/**
+ * The ways in which a program can read the membership to compute its share. The test supplies any
+ * other information out of band.
+ */
 const LOOKS = {
   size: (member: TestMember) => member.size,
   members: (member: TestMember) => member.members,
@@ -18,12 +24,16 @@ const LOOKS = {
   rank: (member: TestMember) => member.rank,
 };
 
-/** No collective may fail, because each program has seen every member, or has read nothing at all. */
+/**
+ * Every member waits for the full group. No collective may fail, because each program has either
+ * seen all members or never read the membership.
+ */
 const waitForAll = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const size = 3 + random.below(3);
   const program = async (member: TestMember, index: number): Promise<void> => {
-    // The first member reads nothing, and the second one reads the size before all have joined.
+    // The first member never reads the membership, and the second reads the size before all have
+    // joined.
     const hasRead = index > 1 ? random.chance(0.7) : index === 1;
     const rank = hasRead ? member.rank : stage.membersOf(member).indexOf(member.id);
     await stage.until(() => (hasRead ? member.size : stage.membersOf(member).length) === size);
@@ -44,7 +54,10 @@ const waitForAll = async (stage: Stage): Promise<void> => {
   await Promise.all(programs);
 };
 
-/** The only failure is `view`, after a change that the program has not seen. A sum is never wrong. */
+/**
+ * New members join while the others compute. A collective may fail only with `view`, after a change
+ * that the program has not seen, and must never return a wrong sum.
+ */
 const meetNewcomers = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const looks = Object.entries(LOOKS);
@@ -62,7 +75,7 @@ const meetNewcomers = async (stage: Stage): Promise<void> => {
       // A slow member is still computing when the first newcomer arrives.
       if (isSlow && attempt === 0) await stage.until(() => stage.membersOf(member).length > size);
       await stage.sleep(random.between({ min: 0, max: 1_500 }));
-      // A line in a log must not count as a look at the newcomer.
+      // Reading only the rank, as a log message might, must not count as having seen the newcomer.
       if (what !== 'rank') LOOKS.rank(member);
       const isUnseen = attempt === 0 && stage.membersOf(member).length > seen.length;
       const sum = await stage.tolerate('the allreduce', 'view', member.allreduce(share, add));
@@ -81,7 +94,8 @@ const meetNewcomers = async (stage: Stage): Promise<void> => {
       stage.expect('the sum', sum, SUM);
       break;
     }
-    // The job stops when all its members leave, also for one that is joining at that moment.
+    // Wait for pending joins, because if all members leave, the job also stops for a member that is
+    // still joining.
     await stage.until(() => joining === 0);
     await stage.leave(member);
   };

@@ -1,4 +1,7 @@
-/** Programs whose members talk to their neighbours, and leave as soon as their own part is done. */
+/**
+ * Test programs whose members exchange messages with their neighbours, and leave as soon as their
+ * own part is done.
+ */
 import type { TestMember } from '../../../../src/testing/index.ts';
 import { drawMs } from '../scenario.ts';
 import { range, type Program, type Stage } from './stage.ts';
@@ -22,7 +25,7 @@ const ring = async (stage: Stage): Promise<void> => {
     };
     for (const lap of range(laps)) {
       const token = rank === 0 && lap === 0 ? 0 : await receive();
-      // In the last lap, the members before this one leave meanwhile.
+      // In the last lap, the preceding members leave during this sleep.
       await stage.sleep(
         lap === laps - 1 ? random.between({ min: 0, max: 1_500 }) : drawMs(random, 100),
       );
@@ -54,7 +57,7 @@ const haloExchange = async (stage: Stage): Promise<void> => {
   const { random } = stage;
   const size = 2 + random.below(4);
   const steps = 3 + random.below(6);
-  // The wide halo travels as a file.
+  // The wider halo is large enough to be sent as a file.
   const halo = random.pick([1, 5_000]);
   const width = halo + 3;
   const start: Float64Array = Float64Array.from(range(size * width), () => random.unit());

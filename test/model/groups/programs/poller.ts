@@ -1,4 +1,7 @@
-/** One member polls for the reports of the others, which finish at different times. */
+/**
+ * A test program in which one member polls for reports from the others, which finish at different
+ * times.
+ */
 import type { Communicator } from '../../../../src/index.ts';
 import type { TestMember } from '../../../../src/testing/index.ts';
 import { drawMs } from '../scenario.ts';
@@ -9,7 +12,7 @@ const WAYS = ['probe for one', 'probe for anybody', 'short receive'] as const;
 class Poller {
   /** What each rank has reported. */
   readonly reports: number[][];
-  /** The ways in which it has looked in vain. */
+  /** The polling methods that have found nothing at least once. */
   readonly fruitless = new Set<string>();
   private readonly stage: Stage;
   private readonly member: TestMember;
@@ -22,7 +25,10 @@ class Poller {
     this.reports = range(this.world.size).map(() => []);
   }
 
-  /** Looks for a report in one of three ways, until each rank has given as many as `counts` says. */
+  /**
+   * Polls with a random choice of the three methods, until it has `counts[rank]` reports from each
+   * rank.
+   */
   async poll(counts: readonly number[]): Promise<void> {
     const { stage, world, reports } = this;
     const { random } = stage;
@@ -40,7 +46,7 @@ class Poller {
     }
   }
 
-  /** Takes the reports of a member that has left. Only a probe that finds nothing ends the loop. */
+  /** Waits for a member to leave, then receives its reports until a probe finds none. */
   async drain(from: number): Promise<void> {
     const { stage, member, world } = this;
     await stage.until(() => !stage.membersOf(member).includes(world.members[from] ?? ''));

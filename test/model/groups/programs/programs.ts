@@ -1,4 +1,7 @@
-/** The correct programs. The seeds take them in turn, and the first turn is brief. */
+/**
+ * Lists the correct group programs that are tested without faults. Consecutive seeds cycle through
+ * them, and the first cycle runs a brief version of each.
+ */
 import { BACKLOGS } from './backlogs.ts';
 import { FARMS } from './farms.ts';
 import { JOINERS } from './joiners.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs a correct program in a simulation without faults, and judges it: no operation may fail or wait for
- * ever, and each deadline holds. The program itself says which results it expects.
+ * Runs a correct group program in a simulation without faults. Checks that no operation fails or
+ * blocks forever, and that every deadline is met. The program checks its own results.
  */
 import { inspect, isDeepStrictEqual } from 'node:util';
 import type { Procedures, WaitOptions } from '../../../../src/index.ts';
@@ -12,11 +12,14 @@ import {
 } from '../../../../src/testing/index.ts';
 import { failureOf } from '../recorder.ts';
 
-/** What has not ended by then waits for ever. Runs take less than half of it. */
+/**
+ * A run that exceeds this virtual time is considered stuck. Normal runs take less than half as
+ * long.
+ */
 const RUN_MS_MAX = 120_000;
 /** How long an operation may outlast its deadline. */
 const LATE_MS = 50;
-/** Virtual time is a sum of fractions, which is not exact. */
+/** A tolerance for floating-point rounding in virtual time. */
 const EARLY_MS = 0.001;
 
 export interface Program {
@@ -27,13 +30,13 @@ export interface Program {
 export interface Draw {
   readonly seed: number;
   readonly program: Program;
-  /** Whether the program does no more than it needs to reach its cases. */
+  /** Whether the program does only the minimum needed to reach the cases that it covers. */
   readonly isBrief: boolean;
 }
 
 export interface CheckResult {
   readonly violations: string[];
-  /** How often each case that the program knows has occurred. */
+  /** How often each case that the program counts with `reach` occurred. */
   readonly cases: Record<string, number>;
   /** The virtual time that the run has taken. */
   readonly ms: number;
@@ -82,7 +85,8 @@ export class Stage {
     if (end !== null) violations.push(end);
     for (const name of new Set(Array.from(stage.open, (each) => each.name)))
       violations.push(`${name} is still open`);
-    // Closing fails the open operations, which says nothing new.
+    // Copy the violations first, because closing the cluster fails the pending operations and would
+    // add redundant ones.
     const verdict = { violations: [...violations], cases, ms: stage.now };
     await stage.cluster?.close();
     return verdict;
@@ -92,7 +96,9 @@ export class Stage {
     return this.cluster?.now ?? 0;
   }
 
-  /** Resolves to the members, by rank unless others may join. */
+  /**
+   * Starts the group, and resolves to its members. They are in rank order unless `mayJoin` is set.
+   */
   async start({ size, mayJoin = false, procedures = {} }: Setup): Promise<TestMember[]> {
     const { random, views } = this;
     this.cluster = await startCluster({
@@ -118,12 +124,15 @@ export class Stage {
     return this.cluster.add();
   }
 
-  /** Asks the events, because reading `member.members` would be a look of the program. */
+  /**
+   * Returns the membership from recorded events. Reading `member.members` would count as the
+   * program having seen it.
+   */
   membersOf({ id }: TestMember): readonly string[] {
     return this.views.get(id) ?? [];
   }
 
-  /** Stands for a computation. */
+  /** Simulates a computation. */
   async sleep(ms: number): Promise<void> {
     if (ms > 0) await this.cluster?.sleep(ms);
   }
@@ -166,7 +175,10 @@ export class Stage {
     return result;
   }
 
-  /** A member that leaves before it has listed the job's inputs counts as interrupted, which is no failure. */
+  /**
+   * Leaves the group. Tolerates E_INTERRUPTED, which a member reports if it leaves before listing
+   * the job's inputs.
+   */
   async leave(member: TestMember): Promise<void> {
     const { error } = await this.perform('leave', member.leave());
     this.demand(
@@ -184,7 +196,10 @@ export class Stage {
       this.violations.push(`${what}: ${inspect(actual)} instead of ${inspect(expected)}`);
   }
 
-  /** Counts a case. One that never holds stays at 0, which shows that the seeds have missed it. */
+  /**
+   * Counts an occurrence of a case if `holds` is true. A count that stays at 0 shows that no seed
+   * reached the case.
+   */
   reach(name: string, holds: boolean): void {
     this.cases[name] = (this.cases[name] ?? 0) + Number(holds);
   }

@@ -14,7 +14,10 @@ export interface Page {
   readonly sections: readonly Section[];
 }
 
-/** Only the comment of these is shown: a program passes them on, or another file has their fields. */
+/**
+ * Types shown with their doc comment but no definition, because programs only pass them along or
+ * their fields are documented elsewhere.
+ */
 export const WITHOUT_DEFINITION = new Set([
   'ArgumentsOf',
   'ResultOf',

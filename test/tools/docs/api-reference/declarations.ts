@@ -35,7 +35,7 @@ const listOf = (nodes: readonly Node[]): string =>
 
 const typeParametersOf = (nodes?: readonly Node[]): string => (nodes ? `<${listOf(nodes)}>` : '');
 
-/** Returns what follows the name in a function's signature, or null if `node` is no function. */
+/** Returns what follows the name in a function's signature, or null if `node` is not a function. */
 const signatureOf = (node: Node): string | null => {
   if (ast.isVariableDeclaration(node))
     return node.initializer ? signatureOf(node.initializer) : null;
@@ -83,8 +83,9 @@ const describe = (symbol: Symbol, checker: Checker): Declaration => ({
 });
 
 /**
- * The tag `hidden` marks an option that only the command line needs. Unlike one with `internal`, it stays
- * compatible. Members from the standard library, such as `Error.stack`, are left out too.
+ * Whether a symbol appears in the reference. The tag `hidden` marks an option that only the CLI
+ * needs but that, unlike an `internal` one, stays backward compatible. Members from the standard
+ * library, such as `Error.stack`, are also omitted.
  */
 const isPublic = (symbol: Symbol, checker: Checker): boolean => {
   if (/\/lib\.[\w.]+\.d\.ts$/.test(symbol.declarations[0]?.path ?? '')) return false;
@@ -105,8 +106,8 @@ const describeMember = (symbol: Symbol, checker: Checker): Declaration => {
 };
 
 /**
- * The compiler's order of inherited members depends on the order of all imports. Here the file that has most of
- * the members comes first.
+ * Sorts members by source position, starting with the file that declares the most. The compiler's
+ * own order of inherited members is unstable, because it depends on the order of all imports.
  */
 const inSourceOrder = (members: readonly Symbol[]): Symbol[] => {
   const fileOf = ({ declarations }: Symbol): string => declarations[0]?.path ?? '';
@@ -128,7 +129,7 @@ const describeExport = (name: string, symbol: Symbol, checker: Checker): Declara
   const type = checker.getDeclaredTypeOfSymbol(symbol);
   const properties = type.isUnionType() ? [] : checker.getPropertiesOfType(type);
   if (ast.isTypeAliasDeclaration(node) && properties.length === 0) {
-    // The source of a union of literals may be `keyof typeof …`, which tells a reader nothing.
+    // Spell out a union of literals, because its source may be an uninformative `keyof typeof …`.
     const parts = type.isUnionType() ? type.getTypes() : [type];
     const definition = parts.every((part) => part.isStringLiteralType())
       ? parts.map((part) => checker.typeToString(part)).join(' | ')

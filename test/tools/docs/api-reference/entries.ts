@@ -5,7 +5,10 @@ import type { Project } from 'typescript/sync';
 import { PAGES, WITHOUT_DEFINITION } from './contents.ts';
 import { exportsOf, type Declaration } from './declarations.ts';
 
-/** What stands under one heading. A method has a `name` such as `Cluster.map`. */
+/**
+ * The declaration documented under one heading. A method's `name` is qualified, as in
+ * `Cluster.map`.
+ */
 export interface Entry extends Declaration {
   readonly page: string;
 }

@@ -8,7 +8,10 @@ import type { Entry } from './entries.ts';
 const NOTICE =
   '<!-- Generated from the doc comments in src by `npm run generate:docs`. Do not edit. -->';
 
-/** A comment names a page or a schema by its path in the package, because an editor cannot follow a link. */
+/**
+ * Matches the path of a page or schema. Doc comments use paths within the package, because an
+ * editor cannot follow a link.
+ */
 const PACKAGE_PATH = /\b(?:docs|schemas)\/[\w/-]+\.(?:md|json)(?:#[\w-]+)?/g;
 
 const paragraphs = (parts: readonly string[]): string =>
@@ -68,7 +71,7 @@ class PageWriter {
     return `[\`${name}\`](${page === this.page.file ? '' : page}#${name.toLowerCase().replace('.', '')})`;
   }
 
-  /** Gives each type the name under which it is exported, and drops what a caller need not read. */
+  /** Renames each type to its exported name, and removes details that do not matter to callers. */
   private code({ code }: Declaration): string {
     return withoutRuleNumbers(code)
       .replaceAll(
@@ -115,7 +118,7 @@ class PageWriter {
     const name = `**${inlineCode(member.name + (member.isOptional ? '?' : ''))}**`;
     const errors = member.errors.map((error) => `It throws ${error}`);
     const text = member.text === '' ? '' : `: ${[member.text, ...errors].map(prose).join(' ')}`;
-    // The comments of nested fields need their lines.
+    // A type with comments on its nested fields needs a multi-line code block.
     if (code.includes('/**')) {
       const block = codeBlock(await formatCode(`let ${member.name}: ${code}`, 'other'));
       return `- ${name}${text}\n\n${block.replaceAll(/^/gm, '  ')}\n`;

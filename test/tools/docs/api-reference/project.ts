@@ -4,7 +4,10 @@ import { join } from 'node:path';
 import { createFileSystemLayer } from 'typescript/fs';
 import { API, type Project } from 'typescript/sync';
 
-/** Calls `use` with the library and with `extraFiles`, which exist only in memory. */
+/**
+ * Calls `use` with a compiler project that contains the library and `extraFiles`, which exist only
+ * in memory.
+ */
 export const withProject = <T>(
   root: string,
   extraFiles: Readonly<Record<string, string>>,

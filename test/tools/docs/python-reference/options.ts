@@ -11,9 +11,15 @@ import { COMMANDS, type CommandSpec } from '../../../../src/library/options/tabl
 
 type Meanings = CommandSpec['meanings'];
 
-/** An executor does not refuse all flags of these groups, but it chooses its items itself. */
+/**
+ * Flag groups that are omitted for `Executor`. It accepts some of these flags, but determines its
+ * own items.
+ */
 const GROUPS_OF_ITEMS = ['Inputs', 'Parameters', 'Pipelines', 'Exploration'];
-/** These concern only the output and exit status of a command line, or explorations, or are ignored. */
+/**
+ * Flags that are omitted for `Executor` because it ignores them, or because they affect only
+ * explorations or the CLI's output and exit status.
+ */
 const OF_COMMAND_LINE = [
   'print',
   'keep-order',
@@ -45,7 +51,10 @@ const lineOf = (name: FlagName, meanings: Meanings): string => {
   ].join(' ');
 };
 
-/** Leaves out the parameters that the class's `entry` describes. */
+/**
+ * Lists the flags by group, omitting parameters that the class's own documentation (`entry`)
+ * already describes.
+ */
 const listOf = (flags: readonly FlagName[], meanings: Meanings, entry: string): string =>
   groupFlags(flags.filter((name) => !entry.includes(`\n- \`${keywordOf(name)}\` (`)))
     .map((group) => [`**${group.title}**\n`, ...group.flags.map((name) => lineOf(name, meanings))])

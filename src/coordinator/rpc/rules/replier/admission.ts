@@ -1,11 +1,14 @@
 /**
- * Decides what the replier (the callee side of RPC) does with an incoming call. The checks run in a
- * fixed order: file size, shape of the text, schema and canonical integers, RPC fields, credential
- * and verifier, mailbox, position of the header, session, and finally the slot (slot-decision.ts).
+ * Decides what the replier (the callee side of RPC) does with an incoming call. A call is a list of
+ * steps, and normally starts with a header step that names its session, slot and sequence id.
  *
- * A refused call does not renew the caller's lease, and changes its session only when it uses a
- * slot that is being retired [P-205]. A message that is not a call to this replier in this job is
- * never answered.
+ * The checks run in a fixed order: file size, JSON syntax, schema and canonical integers, ONC RPC
+ * fields, credential and signature, the sender's right to its endpoint name, position of the
+ * header, session, and finally the slot (slot-decision.ts).
+ *
+ * A refused call does not postpone the expiry of the caller's sessions. It changes its session only
+ * if it uses a slot that is being removed [P-205]. A message that is not a call to this replier in
+ * this job is never answered.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import {

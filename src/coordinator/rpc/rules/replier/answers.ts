@@ -112,7 +112,7 @@ export const result = (step: string, status: RpcStatus, text = ''): StepResult =
   text,
 });
 
-/** Builds a body that gives `status` for the first step. */
+/** Builds a reply body in which the call's first step (operation) has the given `status`. */
 export const bodyWith = (steps: readonly CallStep[], status: RpcStatus, text = ''): ReplyBody => ({
   status,
   results: steps[0] === undefined ? [] : [result(steps[0].step, status, text)],

@@ -1,6 +1,7 @@
 /**
- * Helpers shared by lease expiry and the control steps, the built-in RPCs that register callers
- * (clients) and create or destroy their sessions.
+ * Helpers for the callee side of RPC, where a client is a registered caller that expires unless it
+ * renews its lease. They are used for that expiry and by the control steps, the built-in RPCs that
+ * register clients and create or destroy their sessions.
  */
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';

@@ -41,8 +41,8 @@ const identified = (step: CallStep, client: ClientRecord): StepResult =>
   });
 
 /**
- * Creates an unconfirmed client. It removes the clients in `replaced`, and evicts one if the table
- * is full.
+ * Creates a client, which stays unconfirmed until it creates a session. Removes the clients in
+ * `replaced`, and evicts another if the table is full.
  */
 const newClient = (
   state: ReplierState,
@@ -103,7 +103,8 @@ const exchangeId = (
     if (!isSamePrincipal) return statusOnly(step, STATUS.PERM, 'another principal');
     return withoutChanges(identified(step, confirmed));
   }
-  // A new EXCHANGE_ID replaces the owner's unconfirmed records.
+  // A new EXCHANGE_ID replaces any unconfirmed clients with the same owner (the caller's stable
+  // name).
   if (confirmed === undefined || (isSamePrincipal && confirmed.verifier !== args.verifier))
     return newClient(state, run, step, args, unconfirmed, nowMs);
   if (isSamePrincipal) return withoutChanges(identified(step, confirmed));

@@ -152,7 +152,8 @@ const confirmAndCreate = (
 ): ControlStepOutcome => {
   if (!samePrincipal(client.principal, run.principal))
     return statusOnly(step, STATUS.CLID_INUSE, 'another principal made this client known');
-  // Confirming a client removes the owner's previous client, in the same commit.
+  // Confirming a client removes any previous client with the same owner (the caller's stable name),
+  // in the same commit.
   const earlier = client.confirmed
     ? []
     : [...state.table.clients.values()].filter(

@@ -1,12 +1,15 @@
 /**
- * Executes an admitted RPC request, from its first step to its answer. The driver
- * (coordinator/rpc/replier.ts) gets the next step, runs it and feeds back its outcome. All of the
- * request's changes to the session table are committed atomically.
+ * Executes an admitted RPC request, from its first step to its answer. A step calls a procedure, or
+ * is a built-in control step that manages sessions. The driver (coordinator/rpc/replier.ts) gets
+ * the next step, runs it and feeds back its outcome. All of the request's changes to the session
+ * table are committed atomically.
  *
- *   run = admit(…)                 the slot is running, in memory only
- *   while (step = nextStep(run))   session control steps run here, procedures in the driver
- *     feed(run, outcome)
- *   answer = finish(run)           slot, effects and reply; or abandonRun, or markInDoubt
+ *   run = admit(…)                 marks the slot as running
+ *   while (step = nextStep(run))   runs control steps, and returns procedures for the driver
+ *     feed(run, outcome)           records the procedure's outcome
+ *   answer = finish(run)           records the slot's new state, the effects and the reply
+ *
+ * A run that cannot finish ends with `abandon` or `markInDoubt` instead.
  *
  * `journal` procedures and control steps modify the table immediately, so the driver must not yield
  * between the first such step and `finish`. Only steps of those two kinds may therefore follow one;
@@ -269,8 +272,8 @@ export const abandon = (state: ReplierState, run: RequestRun): readonly CallTabl
 };
 
 /**
- * Ends a run whose `outside` effect may or may not have happened: marks the slot in doubt and the
- * session dead.
+ * Ends a run whose `outside` effect may or may not have happened. Marks the slot as in doubt, so
+ * that the request never reruns, and the session as dead, so that it accepts no new requests.
  */
 export const markInDoubt = (state: ReplierState, run: RequestRun): ReplierAnswer | null => {
   if (run.address === null || isGone(state, run)) return null;

@@ -1,8 +1,8 @@
 /**
- * The format of the journal in which an RPC callee stores its table of clients and sessions. Each
- * commit is one JSON line that includes its own digest. A snapshot line holds the whole table,
- * except for non-persistent sessions, and supersedes all earlier lines. recovery.ts reads the lines
- * back.
+ * The format of the journal in which an RPC callee stores its table of clients (registered callers)
+ * and sessions. Each commit is one JSON line that includes its own digest. A snapshot line holds
+ * the whole table, except for non-persistent sessions, and supersedes all earlier lines.
+ * recovery.ts reads the lines back.
  *
  * Each commit lists the ids and procedures that it touches (its scope), and repeats the scope of
  * the previous line. If a line is damaged, the next one therefore shows what was lost. The digest

@@ -35,8 +35,9 @@ export const expire = (state: ReplierState, nowMs: number): Ended => {
 };
 
 /**
- * Chooses the client to evict: an unconfirmed one, or else one whose lease has expired, and among
- * those the longest idle. Returns null if there is none.
+ * Chooses the client to evict. Prefers unconfirmed clients (those that never created a session),
+ * then clients whose leases have expired, and in each case the one that has been idle longest.
+ * Returns null if no client qualifies.
  */
 export const leastRecentlyUsed = (state: ReplierState, nowMs: number): ClientRecord | null => {
   const candidates = [...state.table.clients.values()].filter(

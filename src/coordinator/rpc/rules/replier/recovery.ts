@@ -1,12 +1,14 @@
 /**
- * Rebuilds an RPC callee's table of clients and sessions from its journal [P-216]. Each line
- * records its scope: the clients, sessions and procedures that it changes.
+ * Rebuilds an RPC callee's table of clients (registered callers) and sessions from its journal
+ * [P-216]. A line is either a commit or a snapshot of the whole table. Each commit records its
+ * scope: the clients, sessions and procedures that it changes. It also repeats the scope of the
+ * previous line.
  *
- * The result is the table after all committed lines, minus the sessions and clients that damaged
- * lines touched, which the report lists. A last line without a newline was not committed. Recovery
- * fails if a damaged line changed a procedure's state or its scope is unknown, because it would
- * otherwise continue from a state that never existed. A damaged snapshot is harmless as long as the
- * lines that it replaced still exist.
+ * The result is the table after all committed lines. Sessions and clients that a damaged line
+ * touched are dropped, and listed in the report. A last line without a newline was not committed.
+ * Recovery fails if a damaged line changed a procedure's state or its scope is unknown, because it
+ * would otherwise continue from a state that never existed. A damaged snapshot is harmless as long
+ * as the lines that it replaced still exist.
  *
  * Only a line at the end of the journal can be a torn write that was never acknowledged. If such a
  * line is entirely unreadable, all sessions are dropped and the procedures' states are retained.
@@ -39,7 +41,7 @@ import { parseJson } from '../../../../base/strings/json.ts';
 import { liveSession, newReplierState, type ReplierRules, type ReplierState } from './state.ts';
 
 export interface DamagedLine {
-  /** The line number across all segments, from 1. */
+  /** The line number, counted from 1 across all of the journal's files. */
   readonly line: number;
   readonly reason: string;
   readonly text: string;
@@ -337,9 +339,10 @@ export const recover = (input: JournalContents, options: RecoveryOptions): Journ
   new JournalReplay(options).recover(input);
 
 /**
- * Builds the state from a recovered table. A slot that is still `running` may have performed an
- * `outside` effect, so it is marked in doubt, and its session dead. `changes` must be durable
- * before any call is read.
+ * Builds the callee's state from a recovered table. A slot that is still `running` may have
+ * performed an `outside` effect. It is marked as in doubt, so that the request never reruns, and
+ * its session as dead, so that it accepts no new requests. `changes` must be durable before any
+ * call is read.
  */
 export const restarted = (
   table: CallTable,
@@ -365,7 +368,7 @@ export const restarted = (
   }
   applyChanges(table, changes, rules.reduce);
   const state = newReplierState(table, rules);
-  // The callee's downtime must not make its clients expire, so each gets a full lease.
+  // The callee's downtime must not make its clients expire, so restart their expiry timers.
   for (const clientId of table.clients.keys()) state.leases.set(clientId, nowMs);
   for (const session of table.sessions.keys()) liveSession(state, session).usedAtMs = nowMs;
   return { state, changes };

@@ -1,12 +1,15 @@
 /**
- * Adjusts how many slots an RPC session may use. A session grows when it uses its highest slot. To
- * shrink a session, the callee lowers its target, and then either waits for the caller's
- * acknowledgement or enforces the target. Each change has a generation number, so that a delayed
- * reply cannot restore an older limit.
+ * Adjusts how many slots (concurrent calls) an RPC session may use. A session has two limits: the
+ * target, the highest slot that the caller is asked to use, and the enforced highest slot, above
+ * which requests are refused.
+ *
+ * A session grows when it uses its highest slot. To shrink a session, the callee lowers the target,
+ * and then either waits for the caller's acknowledgement or enforces the target. Each change has a
+ * generation number, so that a delayed reply cannot restore an older limit.
  *
  * A cached reply above the target is released here only after the caller has acknowledged the
- * newest generation and reported that it uses no higher slot. A slot's sequence id and digest last
- * as long as the session.
+ * newest generation and reported that it uses no higher slot. A slot's sequence id and request
+ * digest last as long as the session.
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { successor } from '../sequence.ts';

@@ -1,11 +1,12 @@
 /**
- * Evaluates one RPC request against its slot, to decide whether it is new, a retry or invalid.
+ * Evaluates one RPC request against its slot, to decide whether it is new, a retry or invalid. A
+ * request consists of a header, which names the slot and a sequence id, and the steps to run.
  * Implements RFC 8881, section 18.46, as a pure function with a fixed order of checks [P-201]. Also
  * used for the dedicated slot that deduplicates session creation.
  *
- * Only the decisions `new` and `retired` carry an updated slot record, so a refused request cannot
- * advance a slot. No decision depends on a transaction id (xid), a time, a name, or on which of two
- * sequence ids is greater.
+ * Only the decisions `new` and `retired` (the slot is taken out of use) carry an updated slot
+ * record, so no other refusal can change a slot. No decision depends on a transaction id (xid), a
+ * time, a name, or on which of two sequence ids is greater.
  */
 import { STATUS, type RpcStatus } from '../status.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
@@ -60,7 +61,7 @@ export interface SlotRequest {
   readonly cacheThis: boolean;
   readonly workDigest: string;
   readonly operations: number;
-  /** The size of the whole envelope. */
+  /** The size of the whole encoded request. */
   readonly bytes: number;
   /** A lower bound on the size of the reply, known before execution. */
   readonly replyBytesMin: number;
@@ -84,8 +85,7 @@ export type SlotDecision =
    */
   | { readonly kind: 'in-doubt' }
   /**
-   * Refuse with BADSLOT, because the slot is above the enforced highest, and release its cached
-   * reply.
+   * Refuse with BADSLOT, because the slot is above `enforcedHighest`, and release its cached reply.
    */
   | { readonly kind: 'retired'; readonly next: SlotRecord }
   | { readonly kind: 'refused'; readonly status: RpcStatus };

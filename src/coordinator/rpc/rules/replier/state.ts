@@ -37,8 +37,8 @@ import type { Authenticated } from '../authentication.ts';
 export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resultBytesMin'>;
 
 /**
- * The replier's limits. The inherited fields cap what a session may negotiate. A request above
- * `requestBytesMax` is never read, and `replyBytesMax` excludes the envelope.
+ * The replier's limits. The inherited fields cap what a session may negotiate. A request larger
+ * than `requestBytesMax` is never read. `replyBytesMax` applies only to a reply's body.
  */
 export interface ReplierLimits extends Omit<SessionLimits, 'slots'> {
   readonly slotsMax: number;
@@ -60,7 +60,7 @@ export interface ReplierRules extends ReplierLimits {
   readonly persistent: boolean;
   readonly shape: (procedure: string) => ProcedureShape | null;
   readonly reduce: EffectReducer;
-  /** Authenticates a call from the mailbox of `from`. */
+  /** Authenticates a call that arrived from the endpoint `from`. */
   readonly authenticate: (call: UnsealedCall, from: string) => Authenticated;
   /** Returns 16 random hex digits. */
   readonly random: () => string;
@@ -77,7 +77,10 @@ export interface ReplierCounters {
 /** The part of a session's state that is kept only in memory. */
 export interface LiveSession {
   usedAtMs: number;
-  /** The target last set by `setTarget`, which growth does not exceed. A restart resets it. */
+  /**
+   * The highest slot to which the session may grow, as last set by `setTarget`. A restart resets
+   * it.
+   */
   growthCeiling: number;
   readonly runs: Map<number, RequestRun>;
 }
@@ -115,7 +118,9 @@ export interface RequestRun extends Addressee {
   readonly highest: number;
   readonly cacheThis: boolean;
   readonly acknowledgedGeneration: number;
-  /** The steps without the header. */
+  /**
+   * The operations that the request asks for, excluding the header that names its session and slot.
+   */
   readonly steps: readonly CallStep[];
   readonly results: StepResult[];
   /** The changes so far. They are already applied to the table, and are committed with the slot. */
@@ -145,7 +150,7 @@ export interface GoneSession {
   readonly requester: string;
 }
 
-/** A reply without the verifier and digest, which the driver adds. */
+/** A reply without its signature (`verifier`) and digest, which the driver adds. */
 export type ReplyFields = Omit<Reply, 'digest' | 'verifier' | 'body'> & {
   readonly body: ReplyBody | null;
 };
@@ -182,7 +187,7 @@ export type AdmissionDecision =
     };
 
 export interface Arrival {
-  /** The endpoint whose mailbox held the call. */
+  /** The endpoint that the call arrived from. */
   readonly from: string;
   readonly name: string;
   readonly mail: Extract<MailReading, { kind: 'text' | 'too-large' }>;

@@ -16,10 +16,13 @@ import { FREE_SLOT, type SlotLimits, type SlotRecord } from './slot-decision.ts'
 export type SessionLimits = Omit<SlotLimits, 'enforcedHighest'>;
 
 export interface ClientRecord {
-  /** 16 hex digits: the journal generation (8) and a counter (8), so that an id is never reused. */
+  /**
+   * 16 hex digits: 8 for the journal generation, which increases at each restart, and 8 for a
+   * counter. An id is therefore never reused.
+   */
   readonly clientId: string;
   readonly owner: string;
-  /** A random value that changes when the owner restarts. */
+  /** A random value that changes when the calling process restarts. */
   readonly verifier: string;
   readonly principal: Principal;
   readonly confirmed: boolean;

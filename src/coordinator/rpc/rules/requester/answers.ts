@@ -1,12 +1,15 @@
 /**
- * Handles the answers that an RPC caller receives within a session.
+ * Handles the answers that an RPC caller receives within a session. A request consists of a header,
+ * which names a slot and its sequence id, and the steps to run. Status names are those of NFSv4.1.
  *
  * A call gets the outcome `refused` only if no copy of it, however delayed, was or ever will be
  * executed [P-223]. That is certain in four cases:
  * - It exceeds a size or count limit, since these never grow.
  * - Another request has used its sequence id.
- * - The answer is DEADSESSION, which is permanent and based on the slot's record.
- * - The RPC layer refused it, and the callee has not restarted since the call was sent.
+ * - The answer is DEADSESSION: the slot shows that the call has not run, and the session will never
+ *   accept new calls.
+ * - It failed a check that precedes the session checks, such as authentication, and the callee has
+ *   not restarted since the call was sent.
  *
  * DELAY is retried, and BADSLOT is retried for a limited time. SEQ_MISORDERED triggers a probe: a
  * request with only a header. BADSESSION gives `unknown`, because the call may have been executed
@@ -136,13 +139,17 @@ const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHead
   }
 };
 
-/** Handles a refusal by the RPC layer, which came before any check of the session. */
+/**
+ * Handles a refusal at the ONC RPC level, such as a version mismatch or failed authentication. The
+ * callee makes these checks before it examines the session.
+ */
 const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: string): void => {
   if (name.startsWith('PROG_'))
     return loseSession(work, 'PROG_UNAVAIL', `the peer answered ${name}`);
   if (name === 'SYSTEM_ERR') return backOff(work, out);
-  // Within one journal generation (`life`), the callee always treats the same request the same way.
-  // If it has restarted, it may have executed the call before the restart.
+  // `life` changes whenever the callee restarts. Between restarts, the callee always treats the
+  // same request the same way, so no copy of this call has run. If it has restarted, it may have
+  // executed the call before the restart.
   if (life === out.life) refuse(work, out, name);
   else settleUnknown(work, out, `the peer answered ${name}`);
   release(work, out, false);

@@ -119,7 +119,8 @@ const takeExchanged = (work: Transition, status: number, result: unknown): void 
   if (status !== STATUS.OK || !isResultExchangeId(result)) return fail(work, status);
   const { clientId, sequence, confirmed } = result;
   if (!confirmed) return work.set({ client: { clientId, sequence } });
-  // The client is already confirmed, but its sequence id is unknown here, so start a new client.
+  // The peer has already created a session for this client id, but the next CREATE_SESSION sequence
+  // id is unknown here. Register as a new client instead.
   work.freshVerifier();
   noteAttempt(work, 'CLID_INUSE', 'the peer already has this client registered');
 };

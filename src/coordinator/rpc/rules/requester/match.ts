@@ -17,7 +17,10 @@ import {
 import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
 import type { RequesterConfig, Sent } from './state.ts';
 
-/** 'other-call': the session, slot and sequence id match, but another call has used them too. */
+/**
+ * `other-call` means that the answer has this call's session, slot and sequence id, but belongs to
+ * a different call that also used them.
+ */
 export type AnswerMatch = 'fits' | 'other-call' | 'ignored';
 
 /**
@@ -38,8 +41,8 @@ const isOf = (reply: UnsealedReply, sent: Sent): boolean =>
   reply.xid === sent.xid && reply.workDigest === sent.workDigest;
 
 /**
- * Whether the RPC layer refused the call, in which case the callee may have been unable to read the
- * work digest.
+ * Whether the call was refused before any session check, for example because it was malformed. The
+ * callee may then have been unable to read the work digest.
  */
 const isRpcRefusal = (reply: UnsealedReply): boolean =>
   reply.header === null && reply.accepted?.status !== ACCEPT.SUCCESS;

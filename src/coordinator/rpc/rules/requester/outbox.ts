@@ -7,8 +7,9 @@
  * durable: if it is lost, the call is resent and gets the cached reply.
  *
  * Recovery either finds every call that may have been sent, or treats the outbox as lost, in which
- * case the caller registers again with a new session. The outbox holds neither queued calls nor the
- * partial results of a call that continued after DELAY.
+ * case the caller registers again with a new session. The outbox does not hold calls that are still
+ * queued. Nor does it hold the results of a call's first steps if the callee postponed the
+ * remaining steps with DELAY.
  */
 import { parseSealedRecord, sealText, isUnknownFormat } from '../../../../base/records/envelope.ts';
 import { parseSealedCall, type Call } from '../envelope.ts';

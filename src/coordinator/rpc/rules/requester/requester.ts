@@ -134,8 +134,8 @@ const dispatch = (work: Transition): void => {
     const free = lowestFree(session);
     if (free < 0) return;
     if (!isTrusted(work, session)) {
-      // Probe an idle session with a header-only request first. If the peer has dropped the
-      // session, a real call would get the outcome `unknown`.
+      // Probe an idle session with an empty request first. If the peer has dropped the session, a
+      // real call would get the outcome `unknown`.
       if (session.slots.every(({ out }) => out?.call !== null)) sendNew(work, free, null);
       return;
     }

@@ -1,6 +1,7 @@
 /**
- * The caller's side of the RPC slot table: assigns slots, builds headers and follows the limits
- * that the peer announces.
+ * The caller's side of the RPC slot table: assigns slots, builds request headers (session, slot and
+ * sequence id) and follows the limits that the peer announces. One of these limits is the target,
+ * the highest slot that the peer wants this caller to use.
  *
  * A call takes the lowest free slot, and a slot carries one call at a time. A slot's next sequence
  * id is used only after the previous one has been answered. Older limits never replace newer ones.
@@ -50,7 +51,10 @@ export const lowestFree = (session: RequesterSession): number => {
   return -1;
 };
 
-/** Whether abandoned calls hold at least half of the usable slots. */
+/**
+ * Whether at least half of the usable slots are held by abandoned calls: calls that were cancelled
+ * or timed out, but are still unanswered.
+ */
 export const isAbandonedByHalf = (session: RequesterSession): boolean => {
   let abandoned = 0;
   for (const { out } of session.slots) if (out?.abandoned === true) abandoned += 1;

@@ -2,6 +2,11 @@
  * The state of a requester (the caller side of RPC) for one peer: at most one session, its slots,
  * and the queued calls.
  *
+ * As in NFSv4.1, a handshake opens a session with a table of slots, each of which carries one
+ * request at a time. A request consists of a header (session, slot and sequence id) and steps (the
+ * procedures to run). It is sent by posting it under a name that the peer reads, and removed by
+ * withdrawing that name. A probe is a request with only a header.
+ *
  * The state is immutable. requester.ts applies events to it, using slots.ts, handshake.ts and
  * answers.ts. The I/O is in coordinator/rpc/requester.ts.
  */
@@ -120,7 +125,7 @@ export interface Sealed {
 /** A request that is retried until it is answered. */
 interface Unanswered extends Sealed {
   readonly name: string;
-  /** The request is withdrawn, and is posted again at `retryAt`. */
+  /** True while the request is withdrawn and waiting to be posted again at `retryAt`. */
   readonly isBackingOff: boolean;
   readonly retryAt: number;
   readonly retries: number;
@@ -142,7 +147,7 @@ export interface Outstanding extends Unanswered, SlotAddress {
 }
 
 export interface Slot {
-  /** The last sequence id that was used up. */
+  /** The last sequence id that a request on this slot has consumed. */
   readonly sequence: number;
   readonly out: Outstanding | null;
 }
@@ -156,7 +161,8 @@ export interface RequesterSession {
   readonly targetHighest: number;
   readonly resizeGeneration: number;
   /**
-   * The latest `resizeGeneration` that was acknowledged while no slot above its target was in use.
+   * The latest resize of the slot table (`resizeGeneration`) that this requester has acknowledged
+   * while using no slot above `targetHighest`.
    */
   readonly reportedGeneration: number;
   /** When the peer last accepted one of the session's headers. */
@@ -206,7 +212,10 @@ export interface RequesterState {
   readonly queue: readonly PendingCall[];
   /** A lower bound on the deadlines in `queue`. */
   readonly queueDeadlineAt: number;
-  /** Calls that got DELAY on a step and wait to continue. */
+  /**
+   * Calls that are waiting to continue because the peer answered one of their steps with DELAY
+   * ("try again later").
+   */
   readonly delayed: readonly PendingCall[];
   readonly counters: RequesterCounters;
   readonly closed: boolean;
@@ -216,13 +225,16 @@ export type RequesterEvent =
   | ({ readonly kind: 'call' } & Omit<PendingCall, 'results' | 'notBefore' | 'mayHaveRun'>)
   | { readonly kind: 'cancel'; readonly id: number; readonly text: string }
   | ({ readonly kind: 'mail'; readonly name: string } & EnvelopeText)
-  /** A post found other content under the call's name. */
+  /** Posting a request failed because its name already holds different content. */
   | { readonly kind: 'conflict'; readonly name: string }
   | { readonly kind: 'timer' }
   | { readonly kind: 'peer-gone'; readonly text: string }
   | { readonly kind: 'close' };
 
-/** Effects are carried out in order. A recorded line must be durable before any later `post`. */
+/**
+ * I/O that the state machine requests. Effects are carried out in order, and the outbox line of a
+ * `record` must be durable before any later `post`.
+ */
 export type RequesterEffect =
   | { readonly kind: 'post'; readonly name: string; readonly text: string }
   | { readonly kind: 'withdraw'; readonly name: string }

@@ -158,7 +158,8 @@ export const settleUnexecuted = (
   // The call may still have been executed in an earlier session.
   if (call.mayHaveRun) return work.settle(call, { kind: 'unknown', text, known: null });
   if (call.results.length === 0) return work.settle(call, { kind: 'refused', status, text });
-  // Earlier steps completed before a DELAY, so report them, and DELAY for the next step.
+  // The first steps of the call completed before the peer answered DELAY ("try again later").
+  // Report their results, followed by DELAY for the next step.
   const next = call.steps[0];
   const rest =
     next === undefined
