@@ -280,7 +280,7 @@ export class BatchWorld {
 
   private async allocation(job: Job, ports: SimulatedPorts): Promise<void> {
     const submission = this.submissionFor(ports, job.id);
-    const leaving = { ticket: job.ticket, slot: '', say: () => undefined };
+    const leaving = { ticket: job.ticket, slot: '', log: () => undefined };
     const ticket = new OwnTicket(submission, leaving);
     const mayWork = !this.isClosed && !this.voidTickets.has(job.ticket);
     if (!(await ticket.begin(job.id))) return;

@@ -127,7 +127,7 @@ const own = new OwnRegister({
   capacity,
   memberTtlMs: Number.POSITIVE_INFINITY,
   writer: directory.createRegister(layout.register(incarnationOf(rank)), capacity),
-  carrier: {
+  writeMode: {
     control,
     openFrameFiles: () => directory.createTrail(layout.trail(incarnationOf(rank))),
   },

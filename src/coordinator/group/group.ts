@@ -126,7 +126,7 @@ export class Group implements GroupContext {
     let answer: AgentMessage | null = null;
     this.activity.begin(request);
     try {
-      answer = await this.iterations.beside(request, wait, () => this.perform(request, wait));
+      answer = await this.iterations.runOperation(request, wait, () => this.perform(request, wait));
       return answer;
     } finally {
       const hasFoundNothing = answer?.type === 'probed' && answer.message === null;

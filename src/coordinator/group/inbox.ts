@@ -138,8 +138,8 @@ export class MessageInbox {
   private markIfOld(message: StoredMessage): void {
     const { recoveries, rosters } = this.context;
     const { number, members } = recoveries.last;
-    const isOfBefore = members.includes(message.sender) || !rosters.has(message.sender);
-    if (isOfBefore && message.recovery < number)
+    const senderPredatesRecovery = members.includes(message.sender) || !rosters.has(message.sender);
+    if (senderPredatesRecovery && message.recovery < number)
       message.oldSince = Math.min(message.oldSince, number);
   }
 

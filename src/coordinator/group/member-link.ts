@@ -24,7 +24,7 @@ export interface MemberLink {
   /** True if the loss or departure of any master terminates the whole group. */
   readonly isFailFast: boolean;
   /** Opens the stored state of a rank's stateful procedures. */
-  readonly openKept: (rank: number, apply: ApplyEffect) => ProcedureState;
+  readonly openProcedureState: (rank: number, apply: ApplyEffect) => ProcedureState;
 }
 
 export interface MemberHooks {
@@ -66,7 +66,7 @@ export const linkMember = (
     directory: ports.directory,
     calls,
     isFailFast: options.failFast === true,
-    openKept: (rank, apply) => new ProcedureState(context, rank, apply),
+    openProcedureState: (rank, apply) => new ProcedureState(context, rank, apply),
   };
   calls.serve(control.member.onJoined(link, view));
   return calls;

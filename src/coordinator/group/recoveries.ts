@@ -18,7 +18,7 @@ export class Recoveries {
    * The sequence number of the last recovery that root completed. Lists of blocked members that
    * root sent before then are obsolete.
    */
-  private overBelow = 0;
+  private lastOutcomeNumber = 0;
   private ownRequests = 0;
 
   /** Whether member `id` is blocked in a recovery that this member has not yet joined. */
@@ -27,14 +27,14 @@ export class Recoveries {
   }
 
   noteWaiting({ after, members }: { readonly after: number; readonly members: string[] }): void {
-    if (after < this.overBelow) return;
+    if (after < this.lastOutcomeNumber) return;
     // Merge with the known list, because root's notifications may arrive out of order.
     this.waiting = [...new Set([...this.waiting, ...members])];
     this.onChange();
   }
 
   noteOutcome(number: number): void {
-    this.overBelow = number;
+    this.lastOutcomeNumber = number;
     this.waiting = [];
   }
 

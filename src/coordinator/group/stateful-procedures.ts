@@ -83,7 +83,7 @@ export class StatefulProcedures {
     const before = this.tenure;
     if (before?.rank === rosters.rank && before.state.isOpen) return before;
     if (before !== null) void Promise.allSettled(before.running).then(() => before.state.close());
-    const state = link.openKept(rosters.rank, (entry) => this.apply(entry));
+    const state = link.openProcedureState(rosters.rank, (entry) => this.apply(entry));
     this.tenure = { rank: rosters.rank, state, running: new Set() };
     return this.tenure;
   }

@@ -74,7 +74,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
   const lifetime = new Lifetime();
   const clock = lifetime.clock(given.ports.clock);
   const { log } = given.ports;
-  const carrier = createWriteModeControl(given, clock);
+  const writeMode = createWriteModeControl(given, clock);
   const failure = new FirstError();
   let own: OwnRegister | null = null;
   const heartbeatStop = new AbortController();
@@ -86,7 +86,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     wakeup: lifetime.wakeup(given.ports.wakeup),
     reach: (reach: Reach): void => {
       given.ports.reach?.(reach);
-      carrier.setReach(reach);
+      writeMode.setReach(reach);
     },
   };
   const entry = { ...given, ports };
@@ -95,7 +95,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
     const { incarnation } = ports;
     await given.requests?.begin(ports);
     const { lock, observation } = await probeLocally(entry);
-    own = await openRegister(entry, carrier, failure);
+    own = await openRegister(entry, writeMode, failure);
     const joined = await join(entry, own, { lock, observation }).catch((error: unknown) => {
       throw withMountHint(error, observation.identity, entry.isolatedCode);
     });
@@ -253,7 +253,7 @@ const FIXED_DIRECTORIES = [
 
 const openRegister = async (
   { options, ports, control }: EntryContext,
-  carrier: WriteModeControl,
+  writeMode: WriteModeControl,
   failure: FirstError,
 ): Promise<OwnRegister> => {
   const { incarnation, directory } = ports;
@@ -270,8 +270,8 @@ const openRegister = async (
     writer,
     capacity,
     callRoomBytes,
-    carrier: {
-      control: carrier,
+    writeMode: {
+      control: writeMode,
       openFrameFiles: () => ports.directory.createTrail(layout.trail(incarnation)),
     },
     onError: (error) => {

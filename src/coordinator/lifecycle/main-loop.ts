@@ -38,7 +38,7 @@ const CALL_TURN_MS_MIN = 5;
  * For this long after an iteration, a wake-up caused only by RPC traffic does not start another
  * iteration.
  */
-const MAIL_ONLY_MS = 100;
+const RPC_ONLY_MS = 100;
 /**
  * How long root waits for the votes of the final ballot (see `isLastBallotDue`). A limit is needed
  * because masters of releases that predate `--makes` never vote while stopping.
@@ -148,10 +148,10 @@ export class MainLoop {
       now + Math.min(this.pollIntervalMs(now), mostMs),
       ...expectedMs.filter((atMs) => atMs > now),
     );
-    const mailOnlyUntilMs = Math.min(untilMs, now + MAIL_ONLY_MS);
+    const rpcOnlyUntilMs = Math.min(untilMs, now + RPC_ONLY_MS);
     for (;;) {
       await wakeup.idle(untilMs, hasCalls() ? CALL_TURN_MS_MIN : 0);
-      const isDue = clock.now() >= mailOnlyUntilMs || lifecycle.failure.error !== null;
+      const isDue = clock.now() >= rpcOnlyUntilMs || lifecycle.failure.error !== null;
       if (isDue || !hasCalls() || this.news?.findsOnlyRpcTraffic() !== true) break;
       this.context.pollCalls();
     }

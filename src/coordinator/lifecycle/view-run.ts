@@ -426,7 +426,7 @@ export class ViewRun {
       persistent: (calls.persistent ?? false) || calls.outbox !== undefined,
       outbox: calls.outbox ?? null,
       drainMs: options.shutdownGraceMs,
-      ...(control.calls === undefined ? { pace: () => this.rpcPollIntervals(work) } : {}),
+      ...(control.calls === undefined ? { pollIntervals: () => this.rpcPollIntervals(work) } : {}),
     });
     calls.onOpen?.(service);
     return service;

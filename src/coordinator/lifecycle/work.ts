@@ -51,7 +51,7 @@ export interface MemberWork {
   /** Root only: all members have agreed that no work is left. */
   complete(): Promise<void>;
   /** Ends the work without a failure, and decides the exit status. */
-  finish(ending: OrderlyExit): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
+  finish(exit: OrderlyExit): Promise<Pick<MasterOutcome, 'exitCode' | 'error'>>;
   /** After a failure: rejects all further writes and kills the running commands. */
   abandon(error: FlockstepError): void;
   /** Resolves when every result in progress has been either published or abandoned. */

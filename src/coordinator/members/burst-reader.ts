@@ -93,12 +93,12 @@ export class BurstReader {
     const { frame, movedAt } = this.register;
     if (frame === null || frame === this.observed?.frame) return;
     const calls = JSON.stringify(frame.calls);
-    const hasMail = this.observed !== null && calls !== this.observed.calls;
+    const hasRpcTraffic = this.observed !== null && calls !== this.observed.calls;
     this.observed = { frame, calls };
     this.oldLine = null;
     const bytes = Buffer.byteLength(JSON.stringify(frame));
     if (bytes > REGISTER_PAGE_BYTES || frame.carrier.uses !== 'in-place') return this.end();
-    if (hasMail) {
+    if (hasRpcTraffic) {
       this.burst ??= { frames: 0, lastAtMs: movedAt, longestBytes: 0 };
       this.burst.frames += 1;
       this.burst.lastAtMs = movedAt;

@@ -34,7 +34,7 @@ export class CandidatePolling {
     const { seen, heard } = reader;
     const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
     const text = JSON.stringify(payload);
-    const beatMs = reader.isGathered ? this.pace.beatMs : this.longestPollMs(reader);
+    const beatMs = reader.isGathered ? this.intervals.beatMs : this.longestPollMs(reader);
     const isBeatDue = clock.now() - this.writtenAtMs >= BEAT_DUE_SHARE * beatMs;
     if (text === this.writtenText && !isBeatDue) return;
     this.writtenText = text;
@@ -53,14 +53,14 @@ export class CandidatePolling {
     return clock.sleep(Math.max(RENDEZVOUS_POLL_MS, reader.largeViewPollMs, pollMs));
   }
 
-  private get pace(): MemberIntervals {
+  private get intervals(): MemberIntervals {
     return memberIntervalsOf({ options: this.context.options, ports: this.context });
   }
 
   private longestPollMs({ masters }: RosterReader): number {
     const { memberTtlMs, clusterTimeoutMs } = this.context.options;
     return Math.min(
-      Math.max(HEARTBEAT_MS, largeViewBeatMs(masters, this.pace)),
+      Math.max(HEARTBEAT_MS, largeViewBeatMs(masters, this.intervals)),
       Math.min(memberTtlMs, clusterTimeoutMs) / POLLS_PER_TIMEOUT,
     );
   }

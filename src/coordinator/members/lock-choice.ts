@@ -7,7 +7,7 @@ export class LockChoice {
    * The lock type that this master proposes to its peers. It stays 'auto' until a proof has
    * verified a type.
    */
-  wish: LockOption;
+  preference: LockOption;
   /** The lock type currently in use. */
   kind: LockKind;
   /** The lock type that was probed at startup. */
@@ -15,9 +15,9 @@ export class LockChoice {
   /** The results of successful later probes of other lock types. */
   readonly probedLater = new Map<LockKind, Capability>();
 
-  constructor(wish: LockOption) {
-    this.wish = wish;
-    this.kind = wish === 'auto' ? 'flock' : wish;
+  constructor(preference: LockOption) {
+    this.preference = preference;
+    this.kind = preference === 'auto' ? 'flock' : preference;
     this.probedFirst = this.kind;
   }
 
@@ -27,6 +27,6 @@ export class LockChoice {
    */
   adopt(kind: LockKind, isVerified: boolean): void {
     this.kind = kind;
-    if (isVerified || kind !== 'flock') this.wish = kind;
+    if (isVerified || kind !== 'flock') this.preference = kind;
   }
 }

@@ -70,7 +70,7 @@ interface RegisterOptions {
   /** The part of the capacity that is reserved for calls. */
   readonly callRoomBytes?: number;
   /** Support for frame files. Without it, the register is written only in place. */
-  readonly carrier?: {
+  readonly writeMode?: {
     readonly control: WriteModeControl;
     /** Creates the directory of frame files. Called when the first one is written. */
     readonly openFrameFiles: () => TrailWriter;
@@ -201,12 +201,12 @@ export class OwnRegister {
    * place.
    */
   get carrierControl(): WriteModeControl | null {
-    return this.options.carrier?.control ?? null;
+    return this.options.writeMode?.control ?? null;
   }
 
   private nextWriteMode(): Frame['carrier'] {
-    if (this.options.carrier === undefined) return this.state.carrier;
-    const next = this.options.carrier.control.next();
+    if (this.options.writeMode === undefined) return this.state.carrier;
+    const next = this.options.writeMode.control.next();
     const hasFailed = this.options.clock.now() - this.frameFilesFailedAtMs < FRAME_FILES_RETRY_MS;
     return hasFailed ? { ...next, uses: 'in-place' } : next;
   }
@@ -341,9 +341,9 @@ export class OwnRegister {
 
   /** Returns false on failure. The frame is then written in place, where readers see it later. */
   private writeFrameFile(line: Uint8Array, sequence: number): boolean {
-    if (this.options.carrier === undefined) return false;
+    if (this.options.writeMode === undefined) return false;
     try {
-      this.frameFiles ??= this.options.carrier.openFrameFiles();
+      this.frameFiles ??= this.options.writeMode.openFrameFiles();
       this.frameFiles.write(frameBytesOf(line), sequence);
       return true;
     } catch (error) {

@@ -161,7 +161,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     probation.follow(latest, reader.invitations);
     const other = reader.describeOtherRelease();
     if (other !== null) throw otherReleaseError(context, other);
-    const decision = reader.judge();
+    const decision = reader.decide();
     if (decision.kind === 'refuse')
       throw new FlockstepError(knownCode(decision.code), decision.text);
     if (decision.kind === 'propose') {

@@ -326,7 +326,7 @@ export class RosterReader {
     });
   }
 
-  judge(): RendezvousDecision {
+  decide(): RendezvousDecision {
     const { self } = this;
     const { failFast, join } = this.context.options;
     const snapshot = this.snapshot();
@@ -377,7 +377,7 @@ export class RosterReader {
     await this.pollRegisters(due);
     // Before proposing or refusing a view, poll the remaining registers too, in case a candidate
     // has failed since it answered.
-    if (this.gatherers.length > 0 && this.judge().kind !== 'wait')
+    if (this.gatherers.length > 0 && this.decide().kind !== 'wait')
       await this.pollRegisters([...this.registers.values()].filter((each) => !due.includes(each)));
   }
 

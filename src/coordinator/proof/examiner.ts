@@ -68,7 +68,7 @@ export class ProbationExaminer implements ProbationReviewer {
       const notBeforeMs = this.notBeforeMs.get(joiner.roster.incarnation) ?? now;
       if (busy.has(joiner.client) || now < notBeforeMs) continue;
       busy.add(joiner.client);
-      this.begin(joiner);
+      this.start(joiner);
     }
     return {
       passed: joiners.filter(hasPassed).map(({ roster }) => roster),
@@ -82,7 +82,7 @@ export class ProbationExaminer implements ProbationReviewer {
     await Promise.all(this.running.values());
   }
 
-  private begin(joiner: Joiner): void {
+  private start(joiner: Joiner): void {
     const { ports, view } = this.membership;
     const candidate = joiner.roster.incarnation;
     const invitation = { candidate, id: ports.random.hex(16), view: view.view };
@@ -146,7 +146,7 @@ export class ProbationExaminer implements ProbationReviewer {
       memberTtlMs,
       writer: directory.createRegister(layout.register(id), capacity),
       capacity,
-      carrier: {
+      writeMode: {
         control: new WriteModeControl({ clock, option, readsQuickly: () => false }),
         openFrameFiles: () => directory.createTrail(layout.trail(id)),
       },
@@ -178,7 +178,8 @@ export class ProbationExaminer implements ProbationReviewer {
    */
   private pass(client: string, kind: LockKind): void {
     const { lock } = this.membership;
-    if (this.stop.signal.aborted || (lock.wish !== 'auto' && lock.wish !== kind)) return;
+    if (this.stop.signal.aborted || (lock.preference !== 'auto' && lock.preference !== kind))
+      return;
     lock.adopt(kind, true);
     this.provedClients.add(client);
   }

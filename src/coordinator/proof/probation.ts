@@ -110,15 +110,15 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
   const hosts = await exchangeFacts(exchange, {
     rank,
     identity: observation.identity,
-    lock: side.lock.wish,
+    lock: side.lock.preference,
   });
   const nonceFiles = new NonceFiles(ports, view.epoch, { sweeps: false });
   try {
     // Prefer the members' lock type, so that a candidate that does not support it is rejected with
     // the real cause.
     const { lock: ofRoot = 'flock' } = hosts.get(EXAMINER) ?? {};
-    const wish = ofRoot === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : ofRoot;
-    const result = await proveSomeKind(side, [wish], (attempt) =>
+    const preference = ofRoot === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : ofRoot;
+    const result = await proveSomeKind(side, [preference], (attempt) =>
       prove({
         ...ports,
         generation: 0n,
@@ -133,7 +133,7 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
         nonceFiles,
       }),
     );
-    const facts = { hosts, clients: terms.clients, wish, failedClients: 1 };
+    const facts = { hosts, clients: terms.clients, preference, failedClients: 1 };
     const failure = decodeProofFailure(result.error);
     const wasStalled = ports.clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const hasNoAnswer = isSilent || isInconclusive(failure, options, wasStalled);

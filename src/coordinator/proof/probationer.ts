@@ -26,7 +26,7 @@ export class Probationer implements CandidateProbation {
   isAwaited = false;
   trouble: string | null = null;
   private readonly context: Context;
-  private readonly begun = new Set<string>();
+  private readonly startedIds = new Set<string>();
   private running: Running | null = null;
   private refusal: string | null = null;
 
@@ -47,16 +47,16 @@ export class Probationer implements CandidateProbation {
     if (this.refusal !== null) throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
     const ofView = invitations.filter((each) => each.view === view?.view);
     const current = ofView.filter(({ candidate }) => candidate === this.context.ports.incarnation);
-    this.isAwaited = ofView.length > 0 && this.begun.size <= AWAITED_MAX;
-    const next = current.find(({ id }) => !this.begun.has(id));
+    this.isAwaited = ofView.length > 0 && this.startedIds.size <= AWAITED_MAX;
+    const next = current.find(({ id }) => !this.startedIds.has(id));
     const { running } = this;
     if (running === null) {
-      if (view !== null && next !== undefined) this.begin(view, next);
+      if (view !== null && next !== undefined) this.start(view, next);
     } else if (next !== undefined || !current.some(({ id }) => id === running.id))
       running.stop.abort();
   }
 
-  private begin(view: View, invitation: Invitation): void {
+  private start(view: View, invitation: Invitation): void {
     const stop = new AbortController();
     const { signal } = stop;
     const side = { ...this.context, rank: CANDIDATE, view, invitation, signal } as const;
@@ -65,7 +65,7 @@ export class Probationer implements CandidateProbation {
       this.trouble = decision.kind === 'undecided' ? decision.why : null;
       this.running = null;
     });
-    this.begun.add(invitation.id);
+    this.startedIds.add(invitation.id);
     this.running = { id: invitation.id, stop, ended };
   }
 

@@ -203,7 +203,7 @@ export class Prover {
       own.update({ failure: { failedGeneration, code: localCode, text: localError } });
     }
     const reported = [...this.facts.values()].map(({ lock = 'flock' }) => lock);
-    const preferences = [this.context.membership.lock.wish, ...reported];
+    const preferences = [this.context.membership.lock.preference, ...reported];
     let attemptBeganMs: number | null = beganMs;
     const outcome = await proveSomeKind(this.context.membership, preferences, (attempt) => {
       // The first lock type shares its deadline with the exchange of host descriptions. A fallback
@@ -300,7 +300,12 @@ export class Prover {
     try {
       const { identity } = observation;
       const roundTripMs = this.roundTripMs();
-      this.facts = await exchangeFacts(exchange, { rank, identity, roundTripMs, lock: lock.wish });
+      this.facts = await exchangeFacts(exchange, {
+        rank,
+        identity,
+        roundTripMs,
+        lock: lock.preference,
+      });
     } catch (error) {
       if (mustPropagate(error)) throw error;
       ports.log.warn(

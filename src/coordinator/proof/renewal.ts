@@ -227,10 +227,10 @@ export class Renewal {
         : controlError(text);
     const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
-    const fault = mayRepeat ? await this.findFatalCause(error) : error;
+    const fatalError = mayRepeat ? await this.findFatalCause(error) : error;
     // Report the failure before storing it. Otherwise, an operation that is rejected in the
     // meantime would be recorded as the first cause.
-    this.end(error, fault);
+    this.end(error, fatalError);
     await record(rejectedResult(result, refusal));
   }
 
@@ -252,9 +252,9 @@ export class Renewal {
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
     const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
-    const fault = await this.findFatalCause(error);
-    if (fault !== null) this.countAsFailed(next, fault.message);
-    this.end(error, fault);
+    const fatalError = await this.findFatalCause(error);
+    if (fatalError !== null) this.countAsFailed(next, fatalError.message);
+    this.end(error, fatalError);
   }
 
   /**
@@ -269,10 +269,10 @@ export class Renewal {
     return controlError(boundedText(`${change.text} (${failure.message})`));
   }
 
-  private end(failure: FlockstepError, fault: FlockstepError | null): void {
+  private end(failure: FlockstepError, fatalError: FlockstepError | null): void {
     const { onTimeout, fatal } = this.context;
-    if (fault === null) onTimeout?.(failure);
-    else fatal(fault);
+    if (fatalError === null) onTimeout?.(failure);
+    else fatal(fatalError);
   }
 
   /**

@@ -172,20 +172,20 @@ export class ProofSteps {
       this.#oldNonceFiles = await retryProofStep(this.#input, () => this.#nonceFiles.list());
     const index = topology.representatives.indexOf(rank);
     if (index < 0) return undefined;
-    const making = this.bounded('making the nonce file', () => this.#nonceFiles.open());
-    if (this.#names !== null) return { nonce: await making };
+    const creating = this.bounded('making the nonce file', () => this.#nonceFiles.open());
+    if (this.#names !== null) return { nonce: await creating };
     const [nonce] = await Promise.all([
-      making,
+      creating,
       // Do not recreate a lock file that an earlier proof created. If it has disappeared, the proof
       // must fail.
-      this.#descriptors.isProvedBefore ? undefined : this.#makeLock(index),
+      this.#descriptors.isProvedBefore ? undefined : this.#createLockFile(index),
       ...freeLockOwnersOf(topology, rank).map((owner) => this.#descriptors.openFreeLock(owner)),
     ]);
     return { nonce };
   }
 
   /** Creates the lock file with its expected content, unless it exists. */
-  async #makeLock(file: number): Promise<void> {
+  async #createLockFile(file: number): Promise<void> {
     const { directory, epoch, view } = this.#input;
     const name = layout.clusterLock(view, file);
     const found = await retryProofStep(this.#input, () =>

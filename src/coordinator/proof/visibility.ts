@@ -83,7 +83,7 @@ const runStep = async (
   try {
     if (hasFailed) return visibilityMessage(rank);
     if (step.act === 'prepare')
-      return visibilityMessage(rank, isWriter ? { name: await files.make() } : {});
+      return visibilityMessage(rank, isWriter ? { name: await files.create() } : {});
     if (step.act === 'write')
       return visibilityMessage(rank, isWriter ? { nonce: await files.write(step.kind) } : {});
     if (!isReader) return visibilityMessage(rank);
@@ -121,7 +121,7 @@ const PREPARED_SUFFIXES = ['replaced', 'file'] as const;
 class VisibilityFiles {
   readonly #context: VisibilityContext;
   readonly #root: string;
-  #made: { readonly name: string; readonly register: RegisterWriter } | null = null;
+  #prepared: { readonly name: string; readonly register: RegisterWriter } | null = null;
   #created: string | null = null;
   #sequence = 0;
 
@@ -131,12 +131,12 @@ class VisibilityFiles {
   }
 
   /** Creates the files that later steps modify, and returns their common base name. */
-  async make(): Promise<string> {
+  async create(): Promise<string> {
     const { directory, random } = this.#context;
     const name = random.hex(NONCE_BYTES);
     await directory.makeDirectory(this.#root);
     const register = directory.createRegister(this.#path(name, 'file'), REGISTER_PAGE_BYTES);
-    this.#made = { name, register };
+    this.#prepared = { name, register };
     this.#rewrite(random.hex(NONCE_BYTES));
     this.#rewrite(random.hex(NONCE_BYTES));
     await directory.replace(this.#path(name, 'replaced'), this.#record(random.hex(NONCE_BYTES)));
@@ -146,7 +146,7 @@ class VisibilityFiles {
   async write(kind: VisibilityKind): Promise<string> {
     const { directory, random } = this.#context;
     const nonce = random.hex(NONCE_BYTES);
-    const name = this.#made?.name ?? '';
+    const name = this.#prepared?.name ?? '';
     if (kind === 'in-place-rewrite') this.#rewrite(nonce);
     else if (kind === 'replaced-file')
       await directory.replace(this.#path(name, 'replaced'), this.#record(nonce));
@@ -176,10 +176,10 @@ class VisibilityFiles {
   /** Ignores errors, because the measurements are complete. */
   async remove(): Promise<void> {
     const { directory } = this.#context;
-    const made = this.#made;
-    made?.register.close();
+    const prepared = this.#prepared;
+    prepared?.register.close();
     const paths =
-      made === null ? [] : PREPARED_SUFFIXES.map((suffix) => this.#path(made.name, suffix));
+      prepared === null ? [] : PREPARED_SUFFIXES.map((suffix) => this.#path(prepared.name, suffix));
     if (this.#created !== null) paths.push(this.#path(this.#created, 'fresh'));
     for (const path of paths) await directory.remove(path).catch(ignoreOrdinaryError);
   }
@@ -191,7 +191,7 @@ class VisibilityFiles {
 
   #rewrite(nonce: string): void {
     this.#sequence += 1;
-    this.#made?.register.write(nonceLine(nonce, this.#sequence), this.#sequence);
+    this.#prepared?.register.write(nonceLine(nonce, this.#sequence), this.#sequence);
   }
 
   #record(nonce: string): Uint8Array {

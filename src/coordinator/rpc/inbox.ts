@@ -115,7 +115,7 @@ export class CallInbox {
         continue;
       }
       taken.set(call.from, count + 1);
-      this.consider(entry ?? this.begin(call, nowMs), nowMs, take);
+      this.consider(entry ?? this.createEntry(call, nowMs), nowMs, take);
     }
     this.forgetGone();
     return nextMs;
@@ -199,7 +199,7 @@ export class CallInbox {
     while (this.moving.size > 0) await Promise.all(this.moving);
   }
 
-  private begin(call: Announcement, nowMs: number): Entry {
+  private createEntry(call: Announcement, nowMs: number): Entry {
     const entry: Entry = {
       call,
       state: 'again',

@@ -80,7 +80,7 @@ export class Journal implements JournalPort {
   readonly #files: JournalFiles;
   readonly #onPoint: ((point: JournalPoint) => void) | null;
   readonly #tasks: Task[] = [];
-  #life = 0;
+  #generation = 0;
   #index = 0;
   #segment: SegmentHandle | null = null;
   #bytes = 0;
@@ -107,12 +107,12 @@ export class Journal implements JournalPort {
   ): Promise<{ readonly life: number; readonly contents: JournalContents }> {
     invariant(this.#closed !== null && !this.#running, 'a journal is opened when it is closed');
     await this.#files.prepare();
-    this.#life = await this.#beginLife(incarnation);
+    this.#generation = await this.#startGeneration(incarnation);
     this.#index = 0;
     const contents = this.#read();
     this.#reach('read.end');
     this.#closed = null;
-    return { life: this.#life, contents };
+    return { life: this.#generation, contents };
   }
 
   append(lines: readonly string[]): Promise<void> {
@@ -125,7 +125,7 @@ export class Journal implements JournalPort {
 
   setAside(lines: readonly string[]): Promise<void> {
     const bytes = Buffer.from(lines.map((line) => `${line}\n`).join(''), 'utf8');
-    return this.#files.setAside(this.#life, bytes.subarray(0, DAMAGED_BYTES_MAX));
+    return this.#files.setAside(this.#generation, bytes.subarray(0, DAMAGED_BYTES_MAX));
   }
 
   close(): void {
@@ -135,15 +135,15 @@ export class Journal implements JournalPort {
 
   // --- Opening ---
 
-  async #beginLife(incarnation: string): Promise<number> {
-    const lives = this.#files.lives();
+  async #startGeneration(incarnation: string): Promise<number> {
+    const generations = this.#files.lives();
     const segments = this.#files.segments();
-    if (lives.length === 0 && segments.length > 0)
+    if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
         `holds a journal, but its lives/ is empty: the ids already used are unknown; ` +
           `restore lives/ from a backup, or move the journal away and lose its sessions`,
       );
-    const life = Math.max(lives.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
+    const life = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > JOURNAL_GENERATION_MAX)
       throw this.#recordError(`has a journal generation above ${JOURNAL_GENERATION_MAX}`);
     this.#reach('life.begin');
@@ -151,7 +151,10 @@ export class Journal implements JournalPort {
     if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
     this.#reach('life.made');
     this.#checkFence(life);
-    for (const old of lives.slice(0, Math.max(0, lives.length + 1 - RETAINED_GENERATIONS)))
+    for (const old of generations.slice(
+      0,
+      Math.max(0, generations.length + 1 - RETAINED_GENERATIONS),
+    ))
       await this.#files.removeLife(old);
     this.#reach('life.end');
     return life;
@@ -242,23 +245,23 @@ export class Journal implements JournalPort {
 
   async #append(lines: readonly string[]): Promise<void> {
     const isFirst = this.#segment === null;
-    const segment = this.#segment ?? (await this.#beginSegment());
+    const segment = this.#segment ?? (await this.#startSegment());
     const bytes = groupBytes(lines, isFirst);
     this.#reach('append.begin');
     await this.#write(segment, bytes, 'append.half');
     this.#reach('append.written');
     await segment.sync();
     this.#bytes += bytes.length;
-    this.#checkFence(this.#life);
+    this.#checkFence(this.#generation);
     this.#reach('append.end');
   }
 
   /** Creates an empty segment, for a generation that appends before its first `replace`. */
-  async #beginSegment(): Promise<SegmentHandle> {
+  async #startSegment(): Promise<SegmentHandle> {
     const segment = await this.#files.create();
     this.#segment = segment;
     this.#index += 1;
-    await segment.name({ life: this.#life, index: this.#index });
+    await segment.name({ life: this.#generation, index: this.#index });
     await this.#files.syncNames();
     return segment;
   }
@@ -271,7 +274,7 @@ export class Journal implements JournalPort {
       this.#reach('replace.written');
       await segment.sync();
       this.#reach('replace.synced');
-      await segment.name({ life: this.#life, index: this.#index + 1 });
+      await segment.name({ life: this.#generation, index: this.#index + 1 });
       this.#index += 1;
       this.#reach('replace.named');
       await this.#files.syncNames();
@@ -283,7 +286,7 @@ export class Journal implements JournalPort {
     await this.#release();
     this.#segment = segment;
     // Check the fence before removing segments that a successor may be reading.
-    this.#checkFence(this.#life);
+    this.#checkFence(this.#generation);
     await this.#removeOlder();
     this.#bytes = bytes.length;
     this.#reach('replace.end');
@@ -295,7 +298,7 @@ export class Journal implements JournalPort {
   async #removeOlder(): Promise<void> {
     for (const segment of this.#files.segments()) {
       const { life, index } = segment;
-      if (life > this.#life || (life === this.#life && index >= this.#index)) continue;
+      if (life > this.#generation || (life === this.#generation && index >= this.#index)) continue;
       await this.#files.remove(segment);
       this.#reach('replace.removed');
     }

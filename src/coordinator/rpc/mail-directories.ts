@@ -86,7 +86,7 @@ export class MailDirectories {
   readonly endpoint: string;
   private readonly epoch: string;
   private readonly directory: SharedDirectory;
-  private readonly made = new Set<SharedPath>();
+  private readonly createdDirectories = new Set<SharedPath>();
 
   constructor(context: MailDirectoriesContext) {
     this.endpoint = context.endpoint;
@@ -233,8 +233,9 @@ export class MailDirectories {
   }
 
   private async ensureDirectory(mailDirectory: SharedPath): Promise<void> {
-    if (!this.made.has(mailDirectory)) await this.directory.makeDirectory(mailDirectory);
-    this.made.add(mailDirectory);
+    if (!this.createdDirectories.has(mailDirectory))
+      await this.directory.makeDirectory(mailDirectory);
+    this.createdDirectories.add(mailDirectory);
   }
 
   private names(path: SharedPath): readonly string[] {

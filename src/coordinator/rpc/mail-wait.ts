@@ -23,7 +23,7 @@ export interface NotifiedRegisters {
   /** Whether a change notification has arrived for a write that has not been read yet. */
   readonly hasChanges: () => boolean;
   /** Reads only the registers that have a pending change notification. */
-  readonly look: () => void;
+  readonly poll: () => void;
 }
 
 export interface MailWaitContext {
@@ -153,7 +153,7 @@ export class MailWait {
       if (isOver()) return;
       const beganMs = clock.now();
       const isEarly = !readsQuickly() && beganMs < this.dueMs;
-      if (isEarly) notified?.look();
+      if (isEarly) notified?.poll();
       // Mail from this process and local change notifications also end the sleep, but should not
       // trigger an early read from the server.
       if (isEarly && (notified !== undefined || this.activeAtMs !== activeAtMs)) continue;

@@ -109,7 +109,7 @@ export interface RegisterMailContext extends MailDirectoriesContext {
   /** True if reading a register needs no request to a server. Default: true. */
   readonly readsQuickly?: () => boolean;
   /** Returns the current polling intervals. Default: `SERVING`. */
-  readonly pace?: () => MailPolling;
+  readonly pollIntervals?: () => MailPolling;
   /** Chooses the registers to read. Without it, the ranks in `MailPolling.callers` are read. */
   readonly partners?: Partners | null;
   /** Called whenever the newest frames are searched for mail. */
@@ -183,13 +183,13 @@ export class RegisterMail implements ReplierMail {
         notified: {
           coversAll: () => partners.unnotified.length === 0,
           hasChanges: () => partners.changed.length > 0,
-          look: () => this.readRegisters(partners, partners.changed),
+          poll: () => this.readRegisters(partners, partners.changed),
         },
       }),
       isClosed: () => this.isClosed,
       hasCalls: () =>
         context.isWaiting?.() === true || this.posted.all.some(({ kind }) => kind === 'call'),
-      idleMs: () => this.shortenDuringOutsideCalls(this.pace.pollMs),
+      idleMs: () => this.shortenDuringOutsideCalls(this.pollIntervals.pollMs),
       readsQuickly: () => context.readsQuickly?.() ?? true,
     });
     context.own.setCallAnnouncer((roomBytes) => this.encodeAnnouncements(roomBytes), this.endpoint);
@@ -201,8 +201,8 @@ export class RegisterMail implements ReplierMail {
     return isExchange ? Math.min(intervalMs, OUTSIDE_CALL_POLLING.pollMs) : intervalMs;
   }
 
-  private get pace(): MailPolling {
-    return this.context.pace?.() ?? SERVING;
+  private get pollIntervals(): MailPolling {
+    return this.context.pollIntervals?.() ?? SERVING;
   }
 
   /** Creates this endpoint's directories, and removes the call files left by a previous process. */
@@ -288,7 +288,7 @@ export class RegisterMail implements ReplierMail {
       this.checkMayAct();
     } else if (before?.hasFile === true) await this.directories.remove(to, kind, before.name);
     this.posted.add(mail);
-    this.keepPartner(to);
+    this.noteTrafficWith(to);
     if (kind !== 'call') this.waiting.answeredAfter(0);
     if (kind !== 'call' && !this.context.mayAct()) this.held.add(mail);
     this.waiting.expect();
@@ -479,7 +479,7 @@ export class RegisterMail implements ReplierMail {
   pollRegisters(): void {
     const { partners } = this.context;
     if (partners) return this.readRegisters(partners, partners.all);
-    const { callers } = this.pace;
+    const { callers } = this.pollIntervals;
     const called = new Set(this.posted.all.map(({ peer }) => peer));
     for (const [endpoint, { rank, poll }] of this.senders) {
       if (callers?.includes(rank) === false && !called.has(endpoint)) continue;
@@ -499,9 +499,9 @@ export class RegisterMail implements ReplierMail {
     if (!this.isClosed) this.collectAnnouncements();
   }
 
-  private keepPartner(endpoint: string): void {
+  private noteTrafficWith(endpoint: string): void {
     const sender = this.senders.get(endpoint);
-    if (sender !== undefined) this.context.partners?.keep(sender.rank);
+    if (sender !== undefined) this.context.partners?.noteTraffic(sender.rank);
   }
 
   /** Collects the announcements from the newest frames, including frames that other code has read. */
@@ -511,8 +511,8 @@ export class RegisterMail implements ReplierMail {
     for (const [endpoint, { frame }] of this.senders)
       if (this.updateAnnouncements(endpoint, frame())) hasChanged = true;
     for (const [endpoint, { entries }] of this.incoming)
-      if (entries.size > 0) this.keepPartner(endpoint);
-    for (const { peer } of this.posted.all) this.keepPartner(peer);
+      if (entries.size > 0) this.noteTrafficWith(endpoint);
+    for (const { peer } of this.posted.all) this.noteTrafficWith(peer);
     if (!this.isOfMember) this.listOutsideIfDue(this.context.clock.now());
     if (!hasChanged) return;
     this.waiting.note();
@@ -556,7 +556,8 @@ export class RegisterMail implements ReplierMail {
   }
 
   private listOutsideIfDue(now: number): void {
-    if (now - this.outsideAtMs < this.shortenDuringOutsideCalls(this.pace.outsideMs)) return;
+    if (now - this.outsideAtMs < this.shortenDuringOutsideCalls(this.pollIntervals.outsideMs))
+      return;
     this.outsideAtMs = now;
     try {
       this.isFound ||= this.directories.exist();

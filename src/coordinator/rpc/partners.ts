@@ -111,7 +111,7 @@ export class Partners {
   }
 
   /** Records a message to or from a member, which makes it a partner. */
-  keep(rank: number): void {
+  noteTraffic(rank: number): void {
     const register = this.peers.get(rank);
     this.partners.set(register, this.context.clock.now() + PARTNER_MS);
     if (!this.followed.has(register)) this.follow(this.wanted);

@@ -41,12 +41,12 @@ export class ReplierGeneration {
   private turn: { readonly changes: CallTableChange[]; readonly end: () => void } | null = null;
   private snapshotBytes = 0;
   private isCompacting = false;
-  private readonly ending = new AbortController();
+  private readonly endController = new AbortController();
   private readonly stopping = new AbortController();
   /**
    * Aborted when the generation ends. The results of work that is still running are then discarded.
    */
-  readonly signal: AbortSignal = this.ending.signal;
+  readonly signal: AbortSignal = this.endController.signal;
   /** Aborted as soon as the replier starts to shut down, so that procedures can finish early. */
   readonly stopSignal: AbortSignal = this.stopping.signal;
 
@@ -63,7 +63,7 @@ export class ReplierGeneration {
   }
 
   get hasEnded(): boolean {
-    return this.ending.signal.aborted;
+    return this.endController.signal.aborted;
   }
 
   /**
@@ -73,7 +73,7 @@ export class ReplierGeneration {
    */
   commit(changes: readonly CallTableChange[]): Promise<void> {
     if (this.journal === null) return this.written;
-    if (this.turn === null && changes.length > 0) this.beginTurn(this.journal);
+    if (this.turn === null && changes.length > 0) this.startTurn(this.journal);
     this.turn?.changes.push(...changes);
     // The caller need not wait for the snapshot.
     const { written } = this;
@@ -81,7 +81,7 @@ export class ReplierGeneration {
     return written;
   }
 
-  private beginTurn(journal: JournalPort): void {
+  private startTurn(journal: JournalPort): void {
     const changes: CallTableChange[] = [];
     this.written = new Promise<void>((resolve) => {
       const end = (): void => {
@@ -123,7 +123,7 @@ export class ReplierGeneration {
 
   end(): void {
     this.stopping.abort();
-    this.ending.abort();
+    this.endController.abort();
   }
 }
 

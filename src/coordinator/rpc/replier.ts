@@ -322,7 +322,7 @@ export class Replier {
 
   private stepContext(generation: ReplierGeneration): StepContext {
     return {
-      life: generation,
+      generation: generation,
       procedures: this.procedures,
       clock: this.context.clock,
       log: this.context.log,

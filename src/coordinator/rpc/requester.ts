@@ -117,7 +117,7 @@ export class Requester {
   private mailWait: { readonly promise: Promise<void>; readonly until: number } | null = null;
   /** The texts of ignored answers, so that each is counted once and not in every poll. */
   private readonly ignoredAnswers = new Map<string, string>();
-  private readonly ending = new AbortController();
+  private readonly closing = new AbortController();
   private ready: Promise<void> | null;
   /** The latest mail or outbox error, for diagnostics. */
   lastError = '';
@@ -175,7 +175,7 @@ export class Requester {
   async close(): Promise<void> {
     if (this.ready !== null) await this.ready.catch(handledElsewhere);
     if (!this.state.closed) this.dispatch({ kind: 'close' });
-    this.ending.abort();
+    this.closing.abort();
     this.nudge();
     await this.flushing;
     await this.names.idle();
@@ -295,7 +295,7 @@ export class Requester {
         this.dispatch({ kind: 'close' });
         return false;
       }
-      await this.options.clock.sleep(this.config.timing.retryMs, this.ending.signal);
+      await this.options.clock.sleep(this.config.timing.retryMs, this.closing.signal);
       try {
         await outbox.journal.open(outbox.incarnation);
         // The snapshot covers all effects so far, including those whose lines failed.
@@ -406,7 +406,7 @@ export class Requester {
         .catch((error: unknown) => {
           ignoreFailure(error);
           this.lastError = `mail: ${messageOf(error)}`;
-          return clock.sleep(this.config.timing.retryMs, this.ending.signal);
+          return clock.sleep(this.config.timing.retryMs, this.closing.signal);
         })
         .finally(() => {
           if (this.mailWait === wait) this.mailWait = null;

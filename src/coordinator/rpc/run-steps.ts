@@ -33,7 +33,7 @@ const APPLY_MS_MIN = 100;
 const APPLY_MS_MAX = 5_000;
 
 export interface StepContext {
-  readonly life: ReplierGeneration;
+  readonly generation: ReplierGeneration;
   readonly procedures: ReadonlyMap<string, Procedure>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
@@ -89,14 +89,14 @@ const startStep = (
   run: RequestRun,
   step: StepToRun,
 ): FedStepOutcome | Promise<FedStepOutcome> => {
-  const { life, procedures } = work;
+  const { generation, procedures } = work;
   const procedure = procedures.get(step.procedure);
   if (procedure === undefined)
     return { kind: 'fault', text: `${step.procedure} is not registered` };
-  const context = { from: run.from, mark: step.mark, signal: life.stopSignal };
+  const context = { from: run.from, mark: step.mark, signal: generation.stopSignal };
   switch (procedure.effect) {
     case 'journal': {
-      const state = life.state.table.states.get(procedure.name) ?? procedure.initialState;
+      const state = generation.state.table.states.get(procedure.name) ?? procedure.initialState;
       const { outcome, effect } = procedure.decide(state, step.args, context);
       return outcomeOf(procedure, outcome, effect);
     }
@@ -124,8 +124,8 @@ const afterThrow = (
   step: StepToRun,
   error: unknown,
 ): RequestRunOutcome | null => {
-  const { life, log, attemptsMax } = work;
-  const { state } = life;
+  const { generation, log, attemptsMax } = work;
+  const { state } = generation;
   const { from, name } = run;
   log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
   if (run.isOutside) return endWith(markInDoubt(state, run));
@@ -143,13 +143,13 @@ const continueAfter = async (
   step: StepToRun,
   first: Promise<FedStepOutcome>,
 ): Promise<RequestRunOutcome> => {
-  const { life } = work;
+  const { generation } = work;
   try {
     const outcome = await first;
-    if (life.hasEnded) return { kind: 'gone' };
-    feed(life.state, run, step, outcome);
+    if (generation.hasEnded) return { kind: 'gone' };
+    feed(generation.state, run, step, outcome);
   } catch (error) {
-    if (life.hasEnded) return { kind: 'gone' };
+    if (generation.hasEnded) return { kind: 'gone' };
     const end = afterThrow(work, run, step, error);
     if (end !== null) return end;
   }
@@ -161,8 +161,8 @@ export const runSteps = (
   work: StepContext,
   run: RequestRun,
 ): RequestRunOutcome | Promise<RequestRunOutcome> => {
-  const { life, clock } = work;
-  const { state } = life;
+  const { generation, clock } = work;
+  const { state } = generation;
   for (;;) {
     const step = nextStep(state, run, clock.now());
     if (step === null) return endWith(finish(state, run, clock.now()));
@@ -190,25 +190,25 @@ export const pendingOf = (state: ReplierState, run: RequestRun): readonly Pendin
  * afterwards.
  */
 export const applyPending = async (work: StepContext, pending: PendingEffect): Promise<void> => {
-  const { life, procedures, clock, log, reach } = work;
+  const { generation, procedures, clock, log, reach } = work;
   const { mark, procedure: name, effect } = pending;
   const procedure = procedures.get(name);
   const nextPauseMs = doublingPauses(APPLY_MS_MIN, APPLY_MS_MAX);
-  while (!life.hasEnded) {
+  while (!generation.hasEnded) {
     try {
       if (procedure?.effect !== 'marked')
         throw new Error(`${name} is not registered as a procedure of class marked`);
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
-      if (!life.hasEnded) void life.commit(recordApplied(life.state, mark));
+      if (!generation.hasEnded) void generation.commit(recordApplied(generation.state, mark));
       return;
     } catch (error) {
       log.warn(
         { mark, procedure: name, error: messageOf(error) },
         'could not apply the effect of a procedure yet',
       );
-      await clock.sleep(nextPauseMs(), life.signal);
+      await clock.sleep(nextPauseMs(), generation.signal);
     }
   }
 };

@@ -127,7 +127,10 @@ export interface Calls {
   ): Promise<CallResult>;
 }
 
-type MailContext = Pick<RegisterMailContext, 'epoch' | 'own' | 'mayAct' | 'pace' | 'partners'>;
+type MailContext = Pick<
+  RegisterMailContext,
+  'epoch' | 'own' | 'mayAct' | 'pollIntervals' | 'partners'
+>;
 
 export interface CallServiceContext extends MailContext {
   readonly rank: number;

@@ -129,10 +129,14 @@ export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): st
   );
 };
 
-export type WhyCause = Why['causes'][number];
+export type ReportedCause = Why['causes'][number];
 
 /** A cause that concerns no particular master or item. */
-export const jobCause = (cause: WhyCause['cause'], text: string, remedy = ''): WhyCause => ({
+export const jobCause = (
+  cause: ReportedCause['cause'],
+  text: string,
+  remedy = '',
+): ReportedCause => ({
   cause,
   text,
   remedy,
@@ -140,7 +144,7 @@ export const jobCause = (cause: WhyCause['cause'], text: string, remedy = ''): W
   item: null,
 });
 
-const causeOf = (allocations: Allocations): WhyCause => {
+const causeOf = (allocations: Allocations): ReportedCause => {
   const { system, running, waiting, trouble, reasons } = allocations;
   const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
   if (trouble !== undefined)
@@ -169,7 +173,7 @@ const causeOf = (allocations: Allocations): WhyCause => {
 };
 
 /** The causes that mean that no master is alive, which is normal while batch jobs are queued. */
-export const NO_MASTER_CAUSES: ReadonlySet<WhyCause['cause']> = new Set([
+export const NO_MASTER_CAUSES: ReadonlySet<ReportedCause['cause']> = new Set([
   'nobody-works',
   'finished',
 ]);
@@ -178,11 +182,11 @@ export const NO_MASTER_CAUSES: ReadonlySet<WhyCause['cause']> = new Set([
  * Replaces advice that does not apply to a submitted job, whose masters are not started manually.
  */
 const withRemedy = (
-  cause: WhyCause,
+  cause: ReportedCause,
   allocations: Allocations,
   adviceOf: ExcludeHostAdvice,
-): WhyCause => {
-  const remedies: Partial<Record<WhyCause['cause'], string>> = {
+): ReportedCause => {
+  const remedies: Partial<Record<ReportedCause['cause'], string>> = {
     'refused-hosts': refusalAdvice(allocations, adviceOf),
     'lost-hosts':
       'The batch job of a failed node is replaced; repeat the submit command to add missing nodes.',
@@ -190,7 +194,7 @@ const withRemedy = (
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
 
-const withRefusal = (causes: WhyCause[], { refusal }: Allocations): WhyCause[] => {
+const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): ReportedCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
   return [...causes, jobCause('refused-hosts', `A node was refused: ${refusal}`)];
 };
@@ -211,12 +215,12 @@ export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
  * The causes that `why` finds for the master of a suspended batch job: `sleeping-master` if `why`
  * runs on the same host, and `silent-master` otherwise.
  */
-const SILENT: ReadonlySet<WhyCause['cause']> = new Set(['sleeping-master', 'silent-master']);
+const SILENT: ReadonlySet<ReportedCause['cause']> = new Set(['sleeping-master', 'silent-master']);
 
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const { system, running, suspended = 0 } = allocations;
   const queued = causeOf(allocations);
-  const cause: WhyCause = {
+  const cause: ReportedCause = {
     ...queued,
     text: `${system} has suspended ${plural(suspended, 'batch job')}. ${queued.text}`,
     remedy:

@@ -77,7 +77,7 @@ export const qualificationOf = (
   return record;
 };
 
-const verdict = (record: Qualification, colour: boolean): string => {
+const formatConclusion = (record: Qualification, colour: boolean): string => {
   const synthetic = record.syntheticTopology ? ' (simulated hosts: not a proof)' : '';
   const time = duration(record.elapsedMs / 1000);
   const suffix = `(${time}, exit ${record.exitCode})`;
@@ -144,7 +144,7 @@ export const qualificationText = (
       : null;
   const causes = error === null ? [] : [`error: ${printable(error.message)} [${error.code}]`];
   if (remedy !== null) causes.push(`  ${remedy}`);
-  const head = `${paint('flockstep', 'bold', how.colour)}: ${verdict(record, how.colour)}`;
+  const head = `${paint('flockstep', 'bold', how.colour)}: ${formatConclusion(record, how.colour)}`;
   if (!how.full || record.view === null) return [head, ...causes, ''].join('\n');
   const proof =
     record.transcript === ''

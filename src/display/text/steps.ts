@@ -6,7 +6,7 @@ import { ERRORS } from '../../base/errors/errors.ts';
 import type { Status } from '../../base/records/generated/status.ts';
 import type { Why } from '../../base/records/generated/why.ts';
 import { shellWords } from '../../base/strings/words.ts';
-import { areAllStuck, type Allocations, jobCause, type WhyCause } from './allocations.ts';
+import { areAllStuck, type Allocations, jobCause, type ReportedCause } from './allocations.ts';
 
 export type UpstreamStatus = NonNullable<Status['from']>;
 type Steps = UpstreamStatus['steps'];
@@ -57,7 +57,7 @@ export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Sta
  * The causes that `why` omits when the job is waiting for an upstream step, because the wait
  * already explains them.
  */
-const EXPLAINED: readonly WhyCause['cause'][] = [
+const EXPLAINED: readonly ReportedCause['cause'][] = [
   'waits-for-inputs',
   'nobody-works',
   'finished',
@@ -71,7 +71,7 @@ export const whyWithSteps = (
   allocations: Allocations | null,
 ): Why => {
   if (from === null) return why;
-  const without = (kinds: readonly WhyCause['cause'][]): WhyCause[] =>
+  const without = (kinds: readonly ReportedCause['cause'][]): ReportedCause[] =>
     why.causes.filter(({ cause }) => !kinds.includes(cause));
   if (from.problems.length > 0) {
     const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');

@@ -27,7 +27,7 @@ export const zoneText = (milliseconds: number): string => {
  * Formats a duration compactly: in milliseconds below one second, and without a trailing "0 s" or
  * "0 min".
  */
-export const formatCompactDuration = (milliseconds: number): string =>
+export const formatTrimmedDuration = (milliseconds: number): string =>
   milliseconds < 1000
     ? `${Math.round(milliseconds)} ms`
     : duration(milliseconds / 1000).replace(/(?<=[a-z]) 0 (s|min)$/, '');

@@ -211,7 +211,7 @@ export class OpenCalls {
     const open: OpenCall = { call, name, ...choice };
     if (kept === undefined) return this.run(open);
     if (isOlder === true) this.requests.markVersionReused(kept.epoch, call.version);
-    if (kept.state.phase === 'done') this.requests.keep(open.item, name);
+    if (kept.state.phase === 'done') this.requests.reuse(open.item, name);
     else this.requests.select(itemOf(open));
     if (outcome) this.send(open, outcome);
     else this.undelivered.push({ ...open, ended: kept, sinceMs: performance.now() });

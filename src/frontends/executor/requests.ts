@@ -74,7 +74,7 @@ export class CallRequests {
   }
 
   /** Like `select`, but for a done item. The request may be deferred until `flushReused`. */
-  keep(item: string, name: string): void {
+  reuse(item: string, name: string): void {
     if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
   }
 

@@ -88,7 +88,7 @@ export class SubmittedNodes implements Runner {
       { dir: directory.root, output: line.output, isDirNamed: true },
       {
         key: null,
-        say: printWarning,
+        notify: printWarning,
         withinAnswerTimeout,
       },
     );

@@ -31,7 +31,7 @@ export const exportResults = async (
   } finally {
     warnOf('files that you wrote or changed were moved aside', typed, guard.moved);
   }
-  const { mended } = guard;
+  const { repaired: mended } = guard;
   const { fresh, refused } = run;
   const { cut, missing, removed } = run.counts;
   const omitted = missing + refused.length + run.losses.found.length;

@@ -20,7 +20,7 @@ import type { FlagName } from '../../library/options/flags.ts';
 import type { Parsed } from '../../library/options/parse.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { isExploring } from '../../library/options/unused.ts';
-import { fetchEnded } from '../../runner/ledger/finished-items.ts';
+import { fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import { isFromSetup } from '../../runner/ledger/rules/programs.ts';
 import { printJson, printNotice } from '../terminal/output.ts';
 import type { MasterHooks } from './hooks.ts';
@@ -72,7 +72,7 @@ const programFromSetup = async (
   );
   if (absent !== undefined || job?.hasLedger() !== true) return absent?.name ?? null;
   for (const shard of (await job.ledger()).states)
-    for await (const { ending, state } of fetchEnded(job.directory, shard, {
+    for await (const { ending, state } of fetchFinishedItems(job.directory, shard, {
       mentioning: [FROM_SETUP],
     })) {
       const program = state && ending.result.programs?.find(isFromSetup);

@@ -72,11 +72,11 @@ const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: Run
  * inputs and changed files are reported as warnings, and other remarks as notices.
  */
 export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Checked> => {
-  const { settings, step, directory, say, warn } = order;
+  const { settings, step, directory, inform, warn } = order;
   const awaited = step === null ? [] : await awaitedJobs(step);
   const log: Log = {
     ...silentLog,
-    info: (_, text) => say(text),
+    info: (_, text) => inform(text),
     warn: (_, text) => warn(text),
   };
   const open = new CheckedItems();
@@ -109,7 +109,7 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
     };
     for (const text of warningsOfRun(job.notices, line)) warn(text);
     const skipsSetup = settings.equipment?.setup !== undefined && !settings.master.rerun;
-    for (const text of notComparedTexts([], { skipsSetup })) say(text);
+    for (const text of notComparedTexts([], { skipsSetup })) inform(text);
   }
   const { pending, leased, committing, failed } = job?.counts ?? facts.counts;
   const refusals = settings.master.scope?.hasRefused !== false ? refused.length : 0;

@@ -23,7 +23,7 @@ export const performSubmit = async (
     const { script, summary, refused } = await previewOrder(order);
     const record = { schema: SCHEMA, name: order.jobs.name, submitted: [], script };
     await (json ? printJson(record) : printData(script));
-    order.say(`${summary}; nothing was submitted`);
+    order.inform(`${summary}; nothing was submitted`);
     return refused > 0 ? 1 : 0;
   }
   const { submission, ids } = await submitOrder(order, { expectsItems });

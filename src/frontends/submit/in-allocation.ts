@@ -124,7 +124,7 @@ class Allocation {
   private hasLeftForPause = false;
 
   constructor({ submission, slot, ticket }: OwnBatchJob, values: FlagValues) {
-    this.ticket = new OwnTicket(submission, { ticket, slot, say: (text) => void notify(text) });
+    this.ticket = new OwnTicket(submission, { ticket, slot, log: (text) => void notify(text) });
     this.submission = submission;
     this.values = values;
     this.id = submission.system.ownId(submission.record) ?? slot;
@@ -155,7 +155,7 @@ class Allocation {
     if (text === null) return (await this.yieldToUpstreamStep()) ? 0 : null;
     const { exitCode } = ERRORS.E_INTERRUPTED;
     await submission.endStart(start, { batchJob: id, exitCode, code: 'E_INTERRUPTED', text });
-    await this.ticket.giveUp(null);
+    await this.ticket.revoke(null);
     await notify(text);
     return exitCode;
   }
@@ -171,7 +171,7 @@ class Allocation {
     if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
     await notify('an earlier step is still running: this node is released until it finishes');
     await submission.mark(this.start, 'idle');
-    await ticket.giveUp('due');
+    await ticket.revoke('due');
     await ticket.arrangeReplacement();
     return true;
   }
@@ -189,7 +189,7 @@ class Allocation {
       const recall = new Recall(submission, {
         backlogMs: idleMs,
         workers: given.workers,
-        say: (text) => void notify(text),
+        log: (text) => void notify(text),
       });
       let isRoot = false;
       let isLeaving = false;
@@ -283,7 +283,7 @@ class Allocation {
     if (exitKind === 'job-ended') await this.endSubmission(end, outcome.rank === 0);
     else if (exitKind === 'unfit') {
       await submission.endStart(start, end);
-      await this.ticket.giveUp(null);
+      await this.ticket.revoke(null);
     } else if (isClosed) return null;
     else if (this.hasLeftForPause || (await this.ticket.isPaused())) {
       await submission.mark(start, 'idle');
@@ -291,7 +291,7 @@ class Allocation {
       return 0;
     } else if (exitKind === 'idle' || unlessFailing(() => this.ticket.isVoid) === true) {
       await submission.mark(start, 'idle');
-      await this.ticket.giveUp('idle');
+      await this.ticket.revoke('idle');
     } else return this.replace(end);
     return null;
   }
@@ -346,7 +346,7 @@ class Allocation {
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
     await notify(why ?? 'work remains, so this allocation is replaced');
     if (why === null) return this.ticket.arrangeReplacement();
-    await this.ticket.giveUp(null);
+    await this.ticket.revoke(null);
     return null;
   }
 }

@@ -47,7 +47,7 @@ const awaitSettledQueue = async (
       jobs.length === 0 && validTicketsOf(await submission.tickets.read()).length > 0;
     if (waitedMs >= (isEnding ? TERMINATING_WAIT_MS : isMissing ? MISSING_MS : 0)) return staying;
     if (waitedMs === 0 && isEnding)
-      order.say('waiting for terminating batch jobs to leave the queue');
+      order.inform('waiting for terminating batch jobs to leave the queue');
     await sleep(QUERY_INTERVAL_MS);
   }
 };
@@ -97,7 +97,7 @@ const requestNodes = async (
   const { submitted, cancelled, count, trouble } = await reconcile(submission, demand);
   await invalidateQueueCache(submission);
   if (submission.isClosed) return submitted;
-  if (cancelled > 0) order.say(`${plural(cancelled, 'waiting batch job')} cancelled`);
+  if (cancelled > 0) order.inform(`${plural(cancelled, 'waiting batch job')} cancelled`);
   if (trouble === null) return submitted;
   if (count === 0) throw trouble;
   const part =
@@ -165,7 +165,7 @@ export const changeNodes = async (
   submission: StoredSubmission,
   order: SubmitOrder,
 ): Promise<readonly string[]> => {
-  const { nodes, jobs, settings, say } = order;
+  const { nodes, jobs, settings, inform } = order;
   const before = await submission.wanted();
   if (before === null)
     return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
@@ -182,10 +182,10 @@ export const changeNodes = async (
   const ids = await requestNodes(submission, order, {});
   const { running } = await allocationsOf(submission, 0);
   if (running > nodes)
-    say(`${plural(running - nodes, 'node')} will be released when the running commands finish`);
+    inform(`${plural(running - nodes, 'node')} will be released when the running commands finish`);
   if (hasOtherOptions && running > 0)
-    say('running batch jobs get the new options when they are replaced');
+    inform('running batch jobs get the new options when they are replaced');
   if (ids.length === 0 && !hasOtherOptions && before.nodes === nodes)
-    say(`no batch jobs were added to ${settings.outputAsTyped}`);
+    inform(`no batch jobs were added to ${settings.outputAsTyped}`);
   return ids;
 };

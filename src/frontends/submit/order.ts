@@ -63,7 +63,7 @@ export interface Submitter {
 
 export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   /** Like `warn`, but silent with `--quiet`. */
-  readonly say: Submitter['warn'];
+  readonly inform: Submitter['warn'];
   /** The working directory and environment, captured at the time of the call. */
   readonly directory: string;
   readonly environment: NodeJS.ProcessEnv;
@@ -172,9 +172,9 @@ export const prepareOrder = async (
   const explored = await settingsOfNode(parsed, directory);
   if (explored.exportTo !== null) checkExport(explored.exportTo, explored);
   for (const text of await checkForScriptBuilds(explored.master.explore?.coverage)) warn(text);
-  const say = explored.quiet ? () => undefined : warn;
+  const inform = explored.quiet ? () => undefined : warn;
   const bareMemory = noticeOfMemoryFlag(parsed);
-  if (bareMemory !== null) say(bareMemory);
+  if (bareMemory !== null) inform(bareMemory);
   const needs = itemNeedsOf(values, ANY_HOST, { allProcessors: Infinity, siblings: 1 });
   const { settings: listed, inputs } = await readLists(
     { ...explored, master: { ...explored.master, ...(needs && { needs }) } },
@@ -186,7 +186,7 @@ export const prepareOrder = async (
   const logs = join(settings.output, ALLOCATION_LOGS);
   const system = chosenSystem(values['batch-system']);
   const plan = await planAllocation(system, { settings, values, logs });
-  if (plan.notice !== undefined) say(plan.notice);
+  if (plan.notice !== undefined) inform(plan.notice);
   const jobs = {
     name: generateBatchJobName(plan.name ?? basename(settings.output), settings.dir),
     user: process.getuid?.() ?? 0,
@@ -196,7 +196,7 @@ export const prepareOrder = async (
   const work = { directory, spec: masterSpecOf(parsed), replacementsMax };
   return {
     warn,
-    say,
+    inform: inform,
     ...work,
     environment,
     settings,

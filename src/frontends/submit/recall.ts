@@ -19,7 +19,7 @@ export interface RecallOptions {
   readonly backlogMs: number;
   /** The number of workers on one node. */
   readonly workers: number;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 export class Recall {
@@ -35,7 +35,7 @@ export class Recall {
 
   onProgress(progress: ProgressEvent, nowMs: number): void {
     const { pending, leased } = progress;
-    const { backlogMs, say } = this.options;
+    const { backlogMs, log } = this.options;
     // If items are pending but none is leased, the job is paused or stopping, and more nodes would
     // not help.
     this.dueMs = leased > 0 && hasBacklog(progress) ? (this.dueMs ?? nowMs + backlogMs) : null;
@@ -44,7 +44,7 @@ export class Recall {
     this.running = this.recall(pending)
       .catch((error: unknown) => {
         ignoreFailure(error);
-        say(`warning: no node could be added: ${messageOf(error)}`);
+        log(`warning: no node could be added: ${messageOf(error)}`);
       })
       .then(() => void (this.running = null));
     this.running.catch(handledElsewhere);
@@ -61,13 +61,15 @@ export class Recall {
   private async recall(pending: number): Promise<void> {
     const { submission, options } = this;
     const recalls = Math.ceil(pending / options.workers);
-    const say = (id: string): void => options.say(`there is new work: submitted batch job ${id}`);
+    const logSubmitted = (id: string): void =>
+      options.log(`there is new work: submitted batch job ${id}`);
     const wanted = await submission.wanted();
-    if (wanted === null) return (await recallReleasedNodes(submission, recalls)).forEach(say);
+    if (wanted === null)
+      return (await recallReleasedNodes(submission, recalls)).forEach(logSubmitted);
     const { open, slots } = await submission.tickets.read();
     if (slots >= wanted.nodes && open.every(({ returns }) => returns === null)) return;
     const { submitted, trouble } = await reconcile(submission, { recalls });
-    submitted.forEach(say);
+    submitted.forEach(logSubmitted);
     if (trouble !== null) throw trouble;
   }
 }

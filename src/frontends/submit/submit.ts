@@ -166,7 +166,7 @@ const submitNew = async (
   const checked = await checkOrder(order);
   if (checked.items === 0 && !expectsItems) refuseEmptyRepeat(order, last);
   const submission = await createSubmission(order, checked, last);
-  if (!expectsItems) order.say(itemsText(checked));
+  if (!expectsItems) order.inform(itemsText(checked));
   await warnOfOlder(order, last === null ? [] : [last.record.name]);
   try {
     // Queue behind the previous submission's running batch jobs, because a stopping job admits no
@@ -191,7 +191,7 @@ const submitNew = async (
       (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'end the interrupted rerun');
-    if (task !== false) order.say(`one node is requested to ${task}`);
+    if (task !== false) order.inform(`one node is requested to ${task}`);
     if (task !== false || (await isStepUnrecorded(order, checked, submission)))
       return { submission, ids: await requestFirstNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {
@@ -202,16 +202,16 @@ const submitNew = async (
   if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.hasFailures ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
-  order.say('nothing is submitted');
+  order.inform('nothing is submitted');
   return { submission, ids: [] };
 };
 
 const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promise<void> => {
   const { outputAsTyped } = order.settings;
   const { name } = submission.record;
-  const { say } = order;
+  const { inform } = order;
   const shown = ids.length > IDS_SHOWN ? `${ids[0]} to ${ids.at(-1)}` : ids.join(', ');
-  if (ids.length > 0) say(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
+  if (ids.length > 0) inform(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
   if (!submission.isClosed && (await submission.isPaused()))
     order.warn('the job is paused: it requests no nodes until `flockstep resume`');
   else if (!submission.isClosed) {
@@ -219,7 +219,7 @@ const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promi
     const stuck = stuckText(allocations);
     if (stuck !== null) order.warn(`warning: ${stuck}`);
     const place = outputAsTyped === OUTPUT_DEFAULT ? [] : [outputAsTyped];
-    say(`run \`${shellWords(['flockstep', 'wait', ...place])}\` to follow the job`);
+    inform(`run \`${shellWords(['flockstep', 'wait', ...place])}\` to follow the job`);
   }
 };
 
@@ -245,13 +245,13 @@ export const submitOrder = async (
   { expectsItems = false } = {},
 ): Promise<Submitted> => {
   const directory = existingDirectory(order);
-  if (order.step !== null) await refreshUpstreamInputs(order.step, order.say);
+  if (order.step !== null) await refreshUpstreamInputs(order.step, order.inform);
   const last = directory === null ? null : await StoredSubmission.open(directory);
   const submitted =
     last !== null && (await continuesSubmission(last, order))
       ? { submission: last, ids: await changeNodes(last, order) }
       : await submitNew(order, last, expectsItems);
-  for (const line of await startLaterSteps(submitted.submission.directory)) order.say(line);
+  for (const line of await startLaterSteps(submitted.submission.directory)) order.inform(line);
   await report(order, submitted);
   return submitted;
 };

@@ -124,17 +124,17 @@ const lockTwice = ({
   lockFile,
   witness,
   timeoutMs,
-}: LocalContext): Promise<{ first: string; again: string; isKept: boolean }> =>
+}: LocalContext): Promise<{ first: string; again: string; isStillHeld: boolean }> =>
   withLockFile(lockFile, constants.O_RDWR, async (descriptor) => {
     const [first, again] = [lockOutcomeText(descriptor), lockOutcomeText(descriptor)];
     // With mandatory locks, even the holder's second attempt is denied. This process still holds
     // the lock if it can write and the witness is denied too.
-    const isKept =
+    const isStillHeld =
       again === 'acquired' ||
       (again === 'contended' &&
         mayWrite(descriptor) &&
         (await witness.ask(timeoutMs)) === 'contended');
-    return { first, again, isKept };
+    return { first, again, isStillHeld };
   });
 
 const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
@@ -144,7 +144,7 @@ const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => 
   if (write.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
   const detail = `read-write descriptor: ${write.first}`;
   if (write.first !== 'acquired') throw new ProbeFailure(lockFailureCode(detail), detail, figure);
-  if (!write.isKept) throw new ProbeFailure('lock-not-kept', figure);
+  if (!write.isStillHeld) throw new ProbeFailure('lock-not-kept', figure);
   return {
     figure,
     diagnoses: [

@@ -25,7 +25,7 @@ export class Watchdog {
 
   remove(pid: number): void {
     this.#pids.delete(pid);
-    this.#tell();
+    this.#sendPids();
   }
 
   /**
@@ -42,10 +42,10 @@ export class Watchdog {
         stdio: ['pipe', 'ignore', 'ignore'],
       });
     this.#child.keepAlive(false);
-    this.#tell();
+    this.#sendPids();
   }
 
-  #tell(): void {
+  #sendPids(): void {
     this.#child?.process.stdin?.write(`${[...this.#pids].join(' ')}\n`);
   }
 

@@ -125,7 +125,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly owners: PathOwners | null;
   private readonly outputRecords: OutputRecords;
   private readonly catalog: SourceCatalog;
-  private readonly kept: DurableContents;
+  private readonly submittedInputs: DurableContents;
   private selection = 0;
   private step: EnteredStep | undefined;
 
@@ -172,7 +172,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
         : undefined;
     this.owners = mayCollide ? new PathOwners(declared, options.watch === true, read) : null;
     this.outputRecords = new OutputRecords(directory, epoch);
-    this.kept = new DurableContents(output);
+    this.submittedInputs = new DurableContents(output);
   }
 
   namesInputs(): boolean {
@@ -308,7 +308,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   keep(
     content: { readonly path: string } | { readonly bytes: Uint8Array },
   ): Promise<StoreInputOutcome> {
-    return this.kept.keep(content, this.settings.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT);
+    return this.submittedInputs.keep(content, this.settings.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT);
   }
 
   async lacksRoom(wantedBytes?: number): Promise<string> {

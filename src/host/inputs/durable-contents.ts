@@ -73,9 +73,9 @@ export class DurableContents {
       await writeNewFile(temporary, bytes, { durable: true, isOwn: true });
       return { kind: 'content', sha256: contentDigest(bytes), bytes: bytes.length, links: 1 };
     };
-    const kept = await this.add(outputLayout.files, write, outputLayout.file);
-    return kept.kind === 'content'
-      ? { id: kept.sha256, bytes: kept.bytes }
-      : { refused: kept.text };
+    const stored = await this.add(outputLayout.files, write, outputLayout.file);
+    return stored.kind === 'content'
+      ? { id: stored.sha256, bytes: stored.bytes }
+      : { refused: stored.text };
   }
 }

@@ -150,8 +150,8 @@ export class Child {
   }
 
   /** Sets whether the child and its pipes keep the event loop alive, as they do by default. */
-  keepAlive(isKept: boolean): void {
-    for (const handle of [this.process, ...this.#pipes]) handle[isKept ? 'ref' : 'unref']();
+  keepAlive(isReferenced: boolean): void {
+    for (const handle of [this.process, ...this.#pipes]) handle[isReferenced ? 'ref' : 'unref']();
   }
 
   /** Node leaves `stdio` undefined if it had no descriptors left for the pipes. */

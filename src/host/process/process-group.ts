@@ -112,11 +112,11 @@ export const marksOf = (pid: number): string[] => marksIn(readProcessEnvironment
  * launcher's descriptor with a high number (a shell's `exec {lock}>file`) would therefore leak into
  * every command.
  */
-export const closeInherited = (kept: number): void => {
+export const closeInherited = (firstToClose: number): void => {
   const closeOnExec = 0o2000000;
   for (const entry of readdirSync('/proc/self/fdinfo')) {
     const descriptor = Number(entry);
-    if (descriptor < kept) continue;
+    if (descriptor < firstToClose) continue;
     // This fails for the descriptor of the directory listing, which is closed by now.
     unlessFailing(() => {
       const flags = /^flags:\s+([0-7]+)/m.exec(

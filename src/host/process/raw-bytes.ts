@@ -116,9 +116,9 @@ export const spawnable = (invocation: Invocation): Invocation => {
   // `nice -n 0`.
   if (argv[0]?.includes('=') === true)
     expressions.splice(restored.length, 0, '"$(command -pv nice || echo nice)" -n 0');
-  const kept = variables.filter((variable) => !restored.includes(variable));
+  const passedDirectly = variables.filter((variable) => !restored.includes(variable));
   return {
     argv: ['/bin/sh', '-c', `exec /usr/bin/env -- ${expressions.join(' ')}`, 'sh', ...words],
-    environment: Object.fromEntries(kept.map(({ name, value }) => [name, value])),
+    environment: Object.fromEntries(passedDirectly.map(({ name, value }) => [name, value])),
   };
 };

@@ -276,7 +276,7 @@ export class HostResources {
     const { pinning, idle } = this;
     if (pinning === null) return { processors: [] };
     if (others.some(({ lacksProcessors }) => lacksProcessors === true))
-      pinning.giveUp(this.workers, idle, this.pool.recall);
+      pinning.releaseIdle(this.workers, idle, this.pool.recall);
     const usable = this.options.devices === undefined ? this.pool.workers : this.devices.size;
     // A master with an idle worker does not need more CPUs.
     const wanted = this.workers.slice(0, idle.size > 0 ? 0 : usable);

@@ -63,12 +63,12 @@ const outsideStep = (environment: Environment): Environment => {
   // A nested srun would read SLURM_CPU_BIND as an option, but this step's CPU mask does not apply
   // to a new step.
   const hasMask = /mask_|map_/.test(environment['SLURM_CPU_BIND'] ?? '');
-  const kept = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
+  const remaining = withoutVariables(environment, OF_STEP, ...(hasMask ? [/^SLURM_CPU_BIND/] : []));
   // In an interactive shell started by `srun --pty`, leave SLURM_NTASKS alone: it is the number of
   // tasks that the user requested, not the number of masters.
   const isShell = environment['SLURM_PTY_PORT'] !== undefined;
   return {
-    ...kept,
+    ...remaining,
     SLURM_PROCID: '0',
     SLURM_LOCALID: '0',
     SLURM_NODEID: '0',

@@ -79,7 +79,7 @@ export class Pinning {
   /**
    * Releases each CPU set whose workers are all idle and can be taken out of service with `recall`.
    */
-  giveUp(
+  releaseIdle(
     workers: readonly number[],
     idle: ReadonlySet<number>,
     recall: (worker: number) => boolean,
@@ -113,8 +113,8 @@ export class Pinning {
    * Prefixes `argv` with taskset. A missing program is not wrapped, so that starting it fails with
    * the usual error.
    */
-  pinned(argv: readonly string[], processors: readonly number[], path?: string): readonly string[] {
+  pinned(argv: readonly string[], cpus: readonly number[], path?: string): readonly string[] {
     if (locateProgram(argv[0] ?? '', path).file === null) return argv;
-    return [this.options.program, '-c', processors.join(','), ...argv];
+    return [this.options.program, '-c', cpus.join(','), ...argv];
   }
 }

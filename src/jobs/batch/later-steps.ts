@@ -20,32 +20,32 @@ import { StoredSubmission } from './submission.ts';
 import { stoppedEnd } from './stop.ts';
 
 export const registerDownstreamStep = async (
-  earlier: RealDirectory,
-  later: RealDirectory,
+  upstream: RealDirectory,
+  downstream: RealDirectory,
 ): Promise<void> => {
-  const { path, relative } = linkBetween(earlier.root, later.root);
+  const { path, relative } = linkBetween(upstream.root, downstream.root);
   const bytes = Buffer.from(`${relative}\0${path}\0`);
-  await earlier.makeDirectory(layout.laterSteps);
-  await earlier.createOnce(`${layout.laterSteps}/${contentDigest(bytes)}`, bytes);
+  await upstream.makeDirectory(layout.laterSteps);
+  await upstream.createOnce(`${layout.laterSteps}/${contentDigest(bytes)}`, bytes);
 };
 
 interface LaterStep {
   readonly submission: StoredSubmission;
   /** The name by which the step refers to its upstream job. */
-  readonly earlierName: string;
+  readonly upstreamName: string;
 }
 
 const laterStepOf = async (directory: RealDirectory, file: string): Promise<LaterStep | null> => {
   const bytes = directory.readFresh(`${layout.laterSteps}/${file}`, RECORD_BYTES_MAX) ?? [];
   const [relative = '', path = ''] = Buffer.from(bytes).toString().split('\0');
-  const later = followLink(directory, { relative, path });
-  const submission = later && (await StoredSubmission.open(later));
+  const downstream = followLink(directory, { relative, path });
+  const submission = downstream && (await StoredSubmission.open(downstream));
   if (submission?.isClosed !== false || submission.record.user !== process.getuid?.()) return null;
   const own = realpathSync(directory.root);
   const link = (await submission.step())?.from.find(
     (each) => followLink(submission.directory, each)?.root === own,
   );
-  return link === undefined ? null : { submission, earlierName: link.name };
+  return link === undefined ? null : { submission, upstreamName: link.name };
 };
 
 /** Returns this user's open submissions downstream of the job, in dependency order. */
@@ -147,7 +147,7 @@ export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]
  */
 export const stopLaterSteps = async (directory: RealDirectory): Promise<string[]> => {
   const steps = await laterSteps(directory);
-  const text = `the earlier step ${steps[0]?.earlierName} was stopped`;
+  const text = `the earlier step ${steps[0]?.upstreamName} was stopped`;
   const code = 'E_EARLIER_UNFINISHED';
   return reconcileEach(steps.toReversed(), async ({ submission }) => {
     if (submission.foundedViews.length > 0) return null;

@@ -15,7 +15,7 @@ export interface Leaving {
   /** Null in version 1 submissions, which have no tickets. */
   readonly ticket: number | null;
   readonly slot: string;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 const PAUSE_MS = { first: 1_000, most: 8_000 };
@@ -78,7 +78,7 @@ export class Replacement {
   async run(): Promise<number | null> {
     const { submission } = this;
     const { clock, tickets } = submission;
-    const { ticket, say } = this.leaving;
+    const { ticket, log } = this.leaving;
     const untilMs = clock.now() + RETRY_MS_MAX;
     const nextPauseMs = doublingPauses(PAUSE_MS.first, PAUSE_MS.most);
     while (!isKnownClosed(submission)) {
@@ -95,7 +95,7 @@ export class Replacement {
           await this.noteRefusal(error).catch(ignoreFailure);
           throw error;
         }
-        if (pauseMs === PAUSE_MS.first) say(`warning: ${messageOf(error)}; trying again`);
+        if (pauseMs === PAUSE_MS.first) log(`warning: ${messageOf(error)}; trying again`);
       }
       await clock.sleep(pauseMs);
     }
@@ -140,7 +140,7 @@ export class Replacement {
   private async attempt(): Promise<number | null> {
     const { submission } = this;
     const { system, record, tickets, script } = submission;
-    const { ticket, slot, say } = this.leaving;
+    const { ticket, slot, log } = this.leaving;
     this.hasSubmitted = false;
     // A file system that has failed on this node must not prevent the requeue.
     if (await mayRequeue(submission, ticket).catch(onFailure(true))) {
@@ -155,14 +155,14 @@ export class Replacement {
       // Do not retry: without a ticket, a duplicate batch job would also start working.
       this.rounds = ROUNDS_MAX;
       const id = await system.submit(record, script, { ticket: slot, isReplacement: true });
-      say(`submitted batch job ${id}`);
+      log(`submitted batch job ${id}`);
       return null;
     }
     await tickets.revoke(ticket, 'due');
     const leaving = await latestOf(submission, ticket);
     const { submitted, trouble } = await reconcile(submission, { leaving });
     this.hasSubmitted = (await latestOf(submission, ticket)) !== leaving;
-    for (const id of submitted) say(`submitted batch job ${id}`);
+    for (const id of submitted) log(`submitted batch job ${id}`);
     if (trouble !== null && submitted.length === 0) throw trouble;
     return null;
   }

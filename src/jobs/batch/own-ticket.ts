@@ -19,16 +19,16 @@ export class OwnTicket {
   /** Resolves to true if the batch job may run. Otherwise logs the reason and resolves to false. */
   async begin(id: string): Promise<boolean> {
     const { submission } = this;
-    const { ticket, say } = this.leaving;
+    const { ticket, log } = this.leaving;
     if (submission.isClosed) {
-      say('the job has ended or was stopped: this allocation is not needed');
+      log('the job has ended or was stopped: this allocation is not needed');
       // Cancel any remaining batch jobs, in case the batch system was unresponsive when the
       // submission was closed.
       await reconcile(submission);
       return false;
     }
-    if (ticket !== null) await submission.tickets.begin(ticket, id);
-    if (this.isVoid) say('this batch job was replaced or is no longer needed; exiting');
+    if (ticket !== null) await submission.tickets.recordStart(ticket, id);
+    if (this.isVoid) log('this batch job was replaced or is no longer needed; exiting');
     else if (await this.isPaused()) await this.leaveForPause();
     else return true;
     return false;
@@ -58,7 +58,7 @@ export class OwnTicket {
    * Revokes the ticket. Does nothing if it is already revoked: the revoker decided whether to
    * replace the node.
    */
-  async giveUp(returns: RecallPolicy | null): Promise<void> {
+  async revoke(returns: RecallPolicy | null): Promise<void> {
     const { ticket } = this.leaving;
     if (ticket !== null && !this.isVoid) await this.submission.tickets.revoke(ticket, returns);
   }
@@ -79,8 +79,8 @@ export class OwnTicket {
    * then arrange its own replacement.
    */
   async leaveForPause(): Promise<void> {
-    this.leaving.say('the job is paused: this node is released until `flockstep resume`');
-    await this.giveUp('due');
+    this.leaving.log('the job is paused: this node is released until `flockstep resume`');
+    await this.revoke('due');
     if (!(await this.isPaused())) await this.arrangeReplacement();
   }
 

@@ -138,7 +138,7 @@ export class TicketLog {
   }
 
   /** Records that the batch job is running, and clears any pending request to replace it. */
-  async begin(number: number, id: string): Promise<void> {
+  async recordStart(number: number, id: string): Promise<void> {
     await this.mark(number, `id.${id}`);
     if (!this.isVoid(number)) await this.clearDue(number);
   }

@@ -97,7 +97,7 @@ export class Export {
   /** The manifest entries that other jobs wrote, indexed by each of their file paths. */
   private readonly foreign = new Map<string, ManifestEntry>();
   /** For each item whose stderr exists only in the logs, the path to export it to. */
-  private readonly silent = new Map<string, { path: string; isRepair: boolean }>();
+  private readonly stderrFromLogs = new Map<string, { path: string; isRepair: boolean }>();
   /** The items whose files this export has written, or has checked for the user's changes. */
   private readonly checked = new Set<string>();
   /** The items selected for export that are not current. */
@@ -298,7 +298,7 @@ export class Export {
     );
     if (isRepair && this.isIntact(entry)) return void this.written.set(item, entry);
     counts.cut += record === null ? 0 : [record.stdout, record.stderr].filter(isCut).length;
-    if (isInLogs && due.delete(errors)) this.silent.set(item, { path: errors, isRepair });
+    if (isInLogs && due.delete(errors)) this.stderrFromLogs.set(item, { path: errors, isRepair });
     const earlier = this.earlierThan(entry);
     for (const old of [...earlier, ...paths.flatMap((path) => this.foreign.get(path) ?? [])])
       if (this.isForeign(old, job)) this.overwritten.add(old);
@@ -423,7 +423,7 @@ export class Export {
    */
   private async finish(): Promise<void> {
     const { tree, guard, written, fresh } = this;
-    const logged = await writeErrorsFromLogs(this.source.dir, guard, this.silent);
+    const logged = await writeErrorsFromLogs(this.source.dir, guard, this.stderrFromLogs);
     const old = new Set([...fresh.keys()].flatMap((entry) => this.earlierThan(entry)));
     for (const entry of old) written.delete(manifestKeyOf(entry));
     for (const entry of fresh.keys()) {

@@ -42,7 +42,7 @@ export class ExportGuard {
   /** The new paths of the user's files that were in the way. */
   readonly moved: string[] = [];
   /** The number of truncated files that were repaired. */
-  mended = 0;
+  repaired = 0;
   readonly tree: ExportTree;
   private readonly digests = new Map<string, string[]>();
   private readonly writes = new SerialQueue();
@@ -127,7 +127,7 @@ export class ExportGuard {
     if (isRepair) this.tree.refresh(path);
     if (isRepair && this.tree.has(path)) {
       if (!this.isPrefix(path, content)) return void this.kept.add(path);
-      this.mended += 1;
+      this.repaired += 1;
     } else if (this.belongsToUser(path) && !this.isPrefix(path, content))
       this.moved.push(this.tree.moveAside(path));
     await this.tree.put(path, content);

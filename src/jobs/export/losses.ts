@@ -127,7 +127,7 @@ export class ExportLosses {
       storedContentsOf(record, output),
       lanesFor(callsFor(output)),
       async (content) => {
-        const problem = await this.faultOf(content);
+        const problem = await this.findProblem(content);
         return problem === null ? null : `${content.label} ${problem.text}`;
       },
     );
@@ -135,7 +135,7 @@ export class ExportLosses {
     return reason === undefined ? null : this.losses.explain(record, reason);
   }
 
-  private async faultOf(content: StoredContent): Promise<ContentFault | null> {
+  private async findProblem(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
     // Try a small file without calling stat first. Small files are never hard-linked, so stat is
     // needed only if the read fails, to refresh a stale "not found" in this client's cache.

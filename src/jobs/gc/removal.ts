@@ -53,7 +53,7 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
 
 const FILES_PER_BIN_CHECK = 256;
 
-const overtaken = (): FlockstepError =>
+const concurrentRunError = (): FlockstepError =>
   inUse(
     'a run or another gc started in the meantime, so no more results are removed: try again afterwards',
   );
@@ -90,7 +90,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
         "repeat the job's command line first; you may stop that run once it has started",
     );
   const end = await readAt(ports, await listedPosition(directory));
-  if (end.state.view > latest) throw overtaken();
+  if (end.state.view > latest) throw concurrentRunError();
   return end;
 };
 
@@ -164,11 +164,11 @@ export class Removal {
     await endRemoval(ports.output, ports.clock, end.state.removal);
     await ports.output.makeDirectory(this.bin);
     const entry = (state: RequestState): RequestEntry => {
-      if (JSON.stringify(state) !== JSON.stringify(end.state)) throw overtaken();
+      if (JSON.stringify(state) !== JSON.stringify(end.state)) throw concurrentRunError();
       return { request: { kind: 'open' }, facts: { ...state, removal } };
     };
     const { record } = await appendRequest(ports, { epoch: null, entry });
-    if (record.position !== end.position + 1) throw overtaken();
+    if (record.position !== end.position + 1) throw concurrentRunError();
   }
 
   /**
@@ -190,11 +190,11 @@ export class Removal {
     );
     await output.move(temporary, outputLayout.freed);
     await fsyncDirectory(output.root);
-    if (readFreedLines(output).length !== all.size) throw overtaken();
+    if (readFreedLines(output).length !== all.size) throw concurrentRunError();
   }
 
   private checkBin(): void {
-    if (this.ports.output.listFresh(this.bin) === null) throw overtaken();
+    if (this.ports.output.listFresh(this.bin) === null) throw concurrentRunError();
   }
 
   /** On failure, records the error in the budget and resolves to false. */

@@ -103,24 +103,24 @@ export const planFence = (
   const retirement = retirementAfter(found.job.view, random.hex(16));
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
-  const overtaken = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
+  const conflictError = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
   const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
     if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
-      throw overtaken;
+      throw conflictError;
     return { request: { kind: 'retire' } };
   };
   plan.add(async () => {
     await appendRequest(plan.ports, { epoch, entry }).catch((error: unknown) => {
-      throw isFlockstepError(error) && error.code === 'E_UNANSWERED' ? overtaken : error;
+      throw isFlockstepError(error) && error.code === 'E_UNANSWERED' ? conflictError : error;
     });
     const revoked = await revoke(found, leases).catch(async (error: unknown) => {
       ignoreFailure(error);
-      throw (await latestView(plan.ports))?.epoch === epoch ? error : overtaken;
+      throw (await latestView(plan.ports))?.epoch === epoch ? error : conflictError;
     });
-    if (revoked.size < leases.length) throw overtaken;
+    if (revoked.size < leases.length) throw conflictError;
     const path = layout.view(retirement.view);
     const { outcome } = await directory.createOnce(path, sealRecord(retirement));
-    if (outcome !== 'created') throw overtaken;
+    if (outcome !== 'created') throw conflictError;
   });
   return retirement;
 };

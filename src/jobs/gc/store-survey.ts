@@ -118,11 +118,11 @@ export class StoreSurvey {
   /** Yields the entries of a store directory, descending into its two-hex-digit subdirectories. */
   private async *entriesOf(top: string): AsyncGenerator<[string, Stats]> {
     const isRecord = (path: string): boolean => RECORD_NAME.test(basename(path));
-    const folders: string[] = [];
+    const directories: string[] = [];
     for (const depth of [0, 1, 2])
       for await (const paths of depth === 0
         ? [[top]]
-        : this.ahead.pathsIn(folders.splice(0), isRecord))
+        : this.ahead.pathsIn(directories.splice(0), isRecord))
         for (const path of paths) {
           const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
           if (status === undefined) continue;
@@ -132,7 +132,7 @@ export class StoreSurvey {
           // protects their files.
           if (shouldDescend && status.isDirectory()) {
             addUsage(this.kept, diskUsageOf(status));
-            folders.push(path);
+            directories.push(path);
           } else yield [path, status];
         }
   }
@@ -221,7 +221,7 @@ export class StoreSurvey {
     const key = attemptKey(record);
     this.seen.add(key);
     if (isFreeable && contents.some(({ link }) => link !== true))
-      this.files.lines.push(formatFreedLine('files', key, this.lastLines?.toKeep(record)));
+      this.files.lines.push(formatFreedLine('files', key, this.lastLines?.lineToRetain(record)));
   }
 
   /**

@@ -42,15 +42,15 @@ class FileHistory {
    * Verifies the file's content. A successful check is cached until the size or modification time
    * changes.
    */
-  faultOf(status: BigIntStats | null): Promise<ContentFault | null> {
+  verify(status: BigIntStats | null): Promise<ContentFault | null> {
     if (status === null) return verifyStoredFile(this.path);
     if (this.read !== null && changeBetween(this.read.status, status) !== 'written')
       return this.read.fault;
-    const fault = verifyStoredFile(this.path);
+    const problem = verifyStoredFile(this.path);
     const forget = (): void => void (this.read = null);
-    fault.then((found) => (found === null ? undefined : forget()), forget);
-    this.read = { status, fault };
-    return fault;
+    problem.then((found) => (found === null ? undefined : forget()), forget);
+    this.read = { status, fault: problem };
+    return problem;
   }
 }
 
@@ -78,7 +78,7 @@ const checkSinceLink = async (
   if (before === null || now === null || before.mode !== now.mode) return verifyStoredFile(path);
   const change = changeBetween(before, now);
   const isExplained = before.nlink !== now.nlink || history.links !== links;
-  return change === 'none' || (change === 'touched' && isExplained) ? null : history.faultOf(now);
+  return change === 'none' || (change === 'touched' && isExplained) ? null : history.verify(now);
 };
 
 /** Checks the upstream files that one attempt receives. */
@@ -96,13 +96,13 @@ export class DamageCheck {
     const status = await freshStatusAsync(path);
     const isAsStored =
       status !== null && matchesRecordedStatus(status, { bytes: size, ...attributes });
-    return isAsStored ? null : this.histories.of(path).faultOf(status);
+    return isAsStored ? null : this.histories.of(path).verify(status);
   }
 
   async beforeCopy(path: string): Promise<ContentFault | null> {
-    const fault = this.whole.has(path) ? null : await verifyStoredFile(path);
-    if (fault === null) this.whole.add(path);
-    return fault;
+    const problem = this.whole.has(path) ? null : await verifyStoredFile(path);
+    if (problem === null) this.whole.add(path);
+    return problem;
   }
 
   /**
@@ -110,7 +110,7 @@ export class DamageCheck {
    * modification time.
    */
   async beforeLargeCopy(path: string): Promise<ContentFault | null> {
-    return this.histories.of(path).faultOf(await freshStatusAsync(path));
+    return this.histories.of(path).verify(await freshStatusAsync(path));
   }
 
   /** Call this after creating each link, because linking updates the file's ctime. */
@@ -126,10 +126,10 @@ export class DamageCheck {
    */
   async afterCommand(): Promise<string | null> {
     const causes = await mapConcurrently(this.linked, fileLanes, async ([path, linked]) => {
-      const fault = await checkSinceLink(path, linked);
-      if (fault?.kind === 'damaged')
+      const problem = await checkSinceLink(path, linked);
+      if (problem?.kind === 'damaged')
         return `${linked.label} was changed while the command ran (--rerun changed in that step recreates it)`;
-      return fault === null || fault.kind === 'missing' ? null : `${path} ${fault.text}`;
+      return problem === null || problem.kind === 'missing' ? null : `${path} ${problem.text}`;
     });
     // Sort to make the message deterministic, because the files were linked in no fixed order.
     return causes.filter((cause) => cause !== null).toSorted()[0] ?? null;

@@ -38,8 +38,8 @@ import { SerialQueue } from '../../base/async/queues.ts';
 import {
   putParts,
   Refusal,
-  type Destination,
-  type Part,
+  type InputDestination,
+  type UpstreamPart,
   type ResolvedPart,
 } from './input-files.ts';
 import { NOT_RUN } from '../../base/records/items/failure-reasons.ts';
@@ -134,9 +134,9 @@ export class InputDirectories {
    * Stops early, leaving the directory incomplete, once `isOver` returns true. Throws
    * E_EARLIER_GONE.
    */
-  async make(path: string, from: References, isOver: () => boolean): Promise<CreatedDirectory> {
+  async create(path: string, from: References, isOver: () => boolean): Promise<CreatedDirectory> {
     await removeGradually(path);
-    const target: Destination = {
+    const target: InputDestination = {
       tree: new InputTree(dirname(path)),
       damage: new DamageCheck(this.histories),
       cut: new CutStreams(),
@@ -270,7 +270,7 @@ export class InputDirectories {
     };
   }
 
-  private *partsOf(members: Iterable<ResultGroupMember>, top: string): Generator<Part> {
+  private *partsOf(members: Iterable<ResultGroupMember>, top: string): Generator<UpstreamPart> {
     for (const member of members)
       for (const [at, reference] of member.from.entries()) {
         const job = this.step.from[at];
@@ -286,7 +286,7 @@ export class InputDirectories {
       }
   }
 
-  private async resolve(part: Part, root: string): Promise<ResolvedPart> {
+  private async resolve(part: UpstreamPart, root: string): Promise<ResolvedPart> {
     const { folder, job, reference } = part;
     const { record = null, targets } = (await this.recordOf(job, reference)) ?? {};
     const edited = await this.checkDeclared(job, reference);

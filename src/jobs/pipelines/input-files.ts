@@ -30,7 +30,7 @@ export class Refusal extends Error {}
 
 type SizedContent = Content & { readonly size: number };
 
-export interface Destination {
+export interface InputDestination {
   readonly tree: InputTree;
   readonly damage: DamageCheck;
   readonly cut: CutStreams;
@@ -44,13 +44,13 @@ export interface Destination {
 }
 
 /** One upstream result, and the directory that receives its files. */
-export interface Part {
+export interface UpstreamPart {
   readonly folder: string;
   readonly job: EarlierJob;
   readonly reference: References[number];
 }
 
-export interface ResolvedPart extends Part, ItemLayout {
+export interface ResolvedPart extends UpstreamPart, ItemLayout {
   readonly record: Result | null;
   readonly edited: readonly string[];
 }
@@ -73,13 +73,13 @@ const putFile = async (
   target: Buffer,
   file: SizedContent,
   label: string,
-  { tree, damage, largeCopies }: Destination,
+  { tree, damage, largeCopies }: InputDestination,
 ): Promise<void> => {
   if ('bytes' in file) return tree.write(target, file.bytes);
   if ('target' in file) return tree.calls.symlink(bytesOfText(file.target), target);
   const { path, attributes } = file;
-  const refuseIf = (fault: ContentFault | null): void => {
-    if (fault !== null) throw new BadFile(`${label} ${fault.text}`);
+  const refuseIf = (problem: ContentFault | null): void => {
+    if (problem !== null) throw new BadFile(`${label} ${problem.text}`);
   };
   if (file.size <= SMALL_CONTENT_BYTES_MAX) {
     const bytes = await readStored(path, file.size);
@@ -105,7 +105,7 @@ const putFile = async (
   if (attributes !== undefined) await setAttributes(tree.calls, target, attributes);
 };
 
-const linkToPlaceholder = (label: string, { cut }: Destination): SizedContent => {
+const linkToPlaceholder = (label: string, { cut }: InputDestination): SizedContent => {
   const target = cut.add(label);
   if (target === null) throw new Refusal(cut.cause);
   return { target, size: 0 };
@@ -113,7 +113,7 @@ const linkToPlaceholder = (label: string, { cut }: Destination): SizedContent =>
 
 const planFiles = (
   { folder, job, record, files }: ResolvedPart,
-  target: Destination,
+  target: InputDestination,
 ): PlannedFile[] => {
   const cutPath = record !== null && isCut(record.stdout) ? `${folder}/stdout` : null;
   return Array.from(files, ([path, stored]) => {
@@ -126,17 +126,17 @@ const planFiles = (
 
 export const putParts = async (
   parts: readonly ResolvedPart[],
-  target: Destination,
+  target: InputDestination,
   isOver: () => boolean,
 ): Promise<void> => {
   const { tree } = target;
   // Link identical large files one after another. They share one stored file, and each new link
   // changes its ctime and link count, which `DamageCheck` records.
-  const turns = groupBy(
+  const filesBySource = groupBy(
     parts.flatMap((part) => planFiles(part, target)),
     ({ path, file }) => ('path' in file && file.size > SMALL_CONTENT_BYTES_MAX ? file.path : path),
   );
-  await forEachConcurrently(turns.values(), tree.lanes, async (files) => {
+  await forEachConcurrently(filesBySource.values(), tree.lanes, async (files) => {
     for (const { path, file, label, job } of files) {
       await yieldIfDue();
       if (isOver()) return;

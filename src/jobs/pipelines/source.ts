@@ -180,7 +180,7 @@ class StepInJob implements EnteredStep {
     if ('refusal' in shared) return shared;
     if (results !== undefined)
       this.directories ??= new InputDirectories(this.host.step, this.storage, this.host.warn);
-    const own = results && (await this.directories?.make(results.path, results.from, isOver));
+    const own = results && (await this.directories?.create(results.path, results.from, isOver));
     if (own !== undefined && 'refusal' in own) return own;
     const findDamage = async (): Promise<string | null> => {
       const damage = (await own?.findDamage()) ?? (await shared.findDamage());

@@ -37,7 +37,7 @@ import {
   type View,
 } from '../../base/records/record-kinds.ts';
 import { RESULT, RESULT_BYTES_MAX, type Result } from '../../base/records/result.ts';
-import { atOnce, decodeSnapshot } from '../../runner/ledger/rules/snapshot.ts';
+import { runToCompletion, decodeSnapshot } from '../../runner/ledger/rules/snapshot.ts';
 import { latestViewNumber } from '../../coordinator/members/rules/view.ts';
 import { findDamagedCompletions, isCompletionsFileName } from '../../runner/ledger/completions.ts';
 import { auditEvidence } from '../../coordinator/proof/evidence.ts';
@@ -53,7 +53,7 @@ import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import { readRecordOrReason } from '../../base/async/record-reader.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import { total, batchesOf } from '../../base/records/collections.ts';
-import { FILES_PER_BATCH, FOLDERS_PER_BATCH, ReadAhead } from '../store/read-ahead.ts';
+import { FILES_PER_BATCH, DIRECTORIES_PER_BATCH, ReadAhead } from '../store/read-ahead.ts';
 
 export type Readable = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'hostPath' | 'prefetcher'>;
 
@@ -159,7 +159,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
     );
   const evidence = evidenceOf(directory, epoch);
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
-  const ledger = yield* ledgerOf(directory, epoch, chain.views);
+  const ledger = yield* auditLedger(directory, epoch, chain.views);
   findings.push(...ledger.findings, ...requestFindings(directory));
   const coverage = auditCoverage(directory, epoch, (path) =>
     readRecordOrReason(directory, path, COVERAGE, COVERAGE_BYTES_MAX),
@@ -167,7 +167,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   findings.push(...(coverage?.findings ?? []));
   const kept = coverage?.contents.keys() ?? [];
   const results =
-    output && (yield* resultsOf(output, { epoch, retired: chain.retired }, ledger.states, kept));
+    output && (yield* auditResults(output, { epoch, retired: chain.retired }, ledger.states, kept));
   return {
     epoch,
     views: chain.views.size,
@@ -262,7 +262,7 @@ const isSelectedIn = (states: Shards, item: string): boolean => {
   return isSelected(shard?.items.get(item) ?? {}, shard?.selection ?? 0);
 };
 
-function* ledgerOf(
+function* auditLedger(
   directory: SharedDirectory,
   epoch: string,
   views: ReadonlyMap<number, View>,
@@ -361,7 +361,7 @@ const restoredAt = (
   try {
     const bytes = directory.readFresh(layout.snapshot(epoch, shard, number), SNAPSHOT_BYTES_MAX);
     if (bytes === null) return 'is gone';
-    const restored = atOnce(decodeSnapshot(bytes, { epoch, shard, shards }));
+    const restored = runToCompletion(decodeSnapshot(bytes, { epoch, shard, shards }));
     if (!restored.ok) return restored.reason;
     return restored.header.number === number
       ? restored.state
@@ -398,7 +398,7 @@ const itemOfRecord = (path: string): string | null => {
  * Calls `visit` for every entry of each subdirectory. A path that turns out not to be a directory
  * is itself passed to `visit`.
  */
-function* visitFolders(
+function* visitDirectories(
   ahead: ReadAhead,
   subdirectories: readonly string[],
   visit: (path: string) => void,
@@ -408,7 +408,7 @@ function* visitFolders(
       .listFresh(subdirectory)
       ?.filter(isOwnName)
       .map((name) => `${subdirectory}/${name}`) ?? [subdirectory];
-  for (const listed of batchesOf(subdirectories, FOLDERS_PER_BATCH)) {
+  for (const listed of batchesOf(subdirectories, DIRECTORIES_PER_BATCH)) {
     yield () => ahead.loadListings(listed);
     for (const paths of batchesOf(listed.flatMap(pathsIn), FILES_PER_BATCH)) {
       yield () => ahead.load(paths, (path) => (itemOfRecord(path) === null ? null : path));
@@ -421,7 +421,7 @@ function* visitFolders(
  * Checks each published result against the ledger, and checks that each done item's result is
  * published. `kept` lists the digests of the files that an exploration's coverage log refers to.
  */
-function* resultsOf(
+function* auditResults(
   output: Output,
   { epoch, retired }: Pick<Expected, 'epoch' | 'retired'>,
   states: Shards,
@@ -430,12 +430,14 @@ function* resultsOf(
   const findings: ResultFinding[] = [];
   const visible = new Set<string>();
   const ahead = new ReadAhead(output);
-  const foldersIn = (top: string): string[] =>
+  const subdirectoriesIn = (top: string): string[] =>
     (output.listFresh(top) ?? [])
       .filter((name) => isOwnName(name) && !isTableName(name))
       .map((name) => `${top}/${name}`);
   yield () =>
-    ahead.loadListings(foldersIn(outputLayout.files).filter((path) => /\/[0-9a-f]{2}$/.test(path)));
+    ahead.loadListings(
+      subdirectoriesIn(outputLayout.files).filter((path) => /\/[0-9a-f]{2}$/.test(path)),
+    );
   const exists = existenceIn(ahead);
   const pickles = new PickleAudit(dirname(output.hostPath(outputLayout.results)));
   const freed = readFreed(output);
@@ -451,7 +453,7 @@ function* resultsOf(
     for (const text of checkResult(result, bytes, { ...known, item }))
       findings.push({ path, text, items: [item] });
   }
-  yield* visitFolders(ahead, foldersIn(outputLayout.results), (path) => {
+  yield* visitDirectories(ahead, subdirectoriesIn(outputLayout.results), (path) => {
     const item = itemOfRecord(path);
     if (item === null) return void findings.push({ path, text: 'is not a result' });
     const found = resultFindings(path, ahead, { ...known, item });

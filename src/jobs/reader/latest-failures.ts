@@ -2,7 +2,7 @@
  * Finds a job's latest failures by searching its ledger backwards. Used when there is no live root
  * master to report them.
  */
-import { type FoundCompletion, fetchEnded } from '../../runner/ledger/finished-items.ts';
+import { type FoundCompletion, fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { FLAG } from '../../runner/ledger/rules/pack.ts';
@@ -54,7 +54,7 @@ const failuresIn = async (
   let until = shard.number;
   for (let count = FIRST_TRANSACTIONS; until > 0 && found.size < expected; count *= GROWTH) {
     const after = Math.max(0, until - count);
-    for await (const ended of fetchEnded(directory, shard, {
+    for await (const ended of fetchFinishedItems(directory, shard, {
       after,
       until,
       mentioning: [],

@@ -3,7 +3,7 @@
  * decoding as little of the ledger as possible.
  */
 import { basename } from 'node:path';
-import { fetchEnded } from '../../runner/ledger/finished-items.ts';
+import { fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
 import type { CompletionRecord } from '../../runner/ledger/completions.ts';
 import {
   maybeMentioning,
@@ -60,7 +60,7 @@ class Search {
     return names;
   }
 
-  async addFitting(queries: readonly string[]): Promise<void> {
+  async addMatching(queries: readonly string[]): Promise<void> {
     const test: Test = (item, known) => queries.some((query) => matchesQuery(query, item, known));
     const texts = queries.map(mentionOf);
     for (const shard of this.#states) {
@@ -107,7 +107,7 @@ class Search {
       mentioning: texts,
       isWanted: ({ item, result }: CompletionRecord) => test(item, result),
     };
-    for await (const { ending, state } of fetchEnded(this.#ports.directory, shard, query))
+    for await (const { ending, state } of fetchFinishedItems(this.#ports.directory, shard, query))
       if (state?.phase === 'done') this.#add(shard, ending.item, state, ending);
   }
 
@@ -141,7 +141,7 @@ export const rowsForQueries = async (
   // An exact name takes precedence over every other interpretation of a query.
   const names = await search.addNamed(queries, roots.length > 0);
   const others = queries.filter((query) => !names.has(query));
-  if (others.length > 0) await search.addFitting(others);
+  if (others.length > 0) await search.addMatching(others);
   const rows = [...search.rows];
   if (queries.some((query) => findAmong(rows, query).length > 1)) await search.addDuplicateNames();
   const republished = await readRepublished(ports.directory, epoch);

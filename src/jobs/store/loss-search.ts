@@ -62,7 +62,7 @@ interface Job {
 
 interface Listings {
   /** The file names in each directory. */
-  readonly folders: ReadonlyMap<string, ShortKeys>;
+  readonly directories: ReadonlyMap<string, ShortKeys>;
   /** Whether the listings include the subdirectories of `results/`. */
   readonly listsRecords: boolean;
 }
@@ -98,7 +98,7 @@ class Search {
     this.#job = job;
     this.#output = output;
     this.#listings = listings;
-    this.#losses = new Losses(output.root, listings.folders);
+    this.#losses = new Losses(output.root, listings.directories);
     this.#records = new ResultRecords(output);
   }
 
@@ -204,7 +204,7 @@ class Search {
   }
 
   #isListed(path: string): boolean {
-    return this.#listings.folders.get(dirname(path))?.has(basename(path)) === true;
+    return this.#listings.directories.get(dirname(path))?.has(basename(path)) === true;
   }
 }
 
@@ -239,14 +239,14 @@ export const findStoreLosses = async (items: FinishedItems, job: Job): Promise<L
   const attempts = items.digest();
   const files = job.index.list();
   const listsRecords = files.parts.length > 0 || fillsIndexLine(items);
-  const folders = new Map<string, ShortKeys>();
+  const directories = new Map<string, ShortKeys>();
   const store = await listStore(
     output.root,
-    (directory, names) => folders.set(directory, storedNames(names)),
+    (directory, names) => directories.set(directory, storedNames(names)),
     listsRecords,
   );
   if (store !== null && isMarkedIntact(files, { attempts, store })) return losses;
-  const search = new Search(job, output, { folders, listsRecords });
+  const search = new Search(job, output, { directories: directories, listsRecords });
   await search.classifyIndexed(files);
   await search.addLosses(items, losses);
   await markNeededAsLost(losses, job);

@@ -65,10 +65,10 @@ export class Losses {
   async prefetch(record: Result | null, fields?: OutcomeFields | null): Promise<void> {
     const prefetcher = this.output.prefetcher();
     if (record === null || prefetcher === null) return;
-    const folders = storedContentsOf(record, this.output.root, fields).map(({ path }) =>
+    const directories = storedContentsOf(record, this.output.root, fields).map(({ path }) =>
       dirname(path),
     );
-    for (const directory of new Set(folders))
+    for (const directory of new Set(directories))
       await this.listing.run(async () => {
         const names = this.listings.has(directory)
           ? null

@@ -60,10 +60,10 @@ export async function* readAllResults(
   const ahead = new ReadAhead(output);
   for (const top of ['results', 'failures'] as const) {
     yield* readTables(output, null, top);
-    const folders = (output.listFresh(outputLayout[top]) ?? [])
+    const subdirectories = (output.listFresh(outputLayout[top]) ?? [])
       .filter((name) => /^[0-9a-f]{2}$/.test(name))
       .map((name) => `${outputLayout[top]}/${name}`);
-    for await (const paths of ahead.pathsIn(folders, isRecordPath))
+    for await (const paths of ahead.pathsIn(subdirectories, isRecordPath))
       for (const path of paths.filter(isRecordPath)) {
         const result = readResultFile(ahead, path);
         if (result !== null) yield { result, path };

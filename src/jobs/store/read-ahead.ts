@@ -8,7 +8,7 @@ import { batchesOf } from '../../base/records/collections.ts';
 
 type Directory = Pick<SharedDirectory, 'readFresh' | 'listFresh' | 'prefetcher'>;
 
-export const FOLDERS_PER_BATCH = 64;
+export const DIRECTORIES_PER_BATCH = 64;
 export const FILES_PER_BATCH = 256;
 /** Size limits for prefetching. Files that exceed them are read on demand instead. */
 const BATCH_BYTES_MAX = 32 * 1024 * 1024;
@@ -41,12 +41,12 @@ export class ReadAhead {
     });
   }
 
-  async loadListings(folders: readonly string[]): Promise<void> {
+  async loadListings(subdirectories: readonly string[]): Promise<void> {
     const prefetcher = this.directory.prefetcher?.() ?? null;
     if (prefetcher === null) return;
-    await forEachConcurrently(folders, prefetcher.lanes, async (folder) => {
-      const names = await prefetcher.list(folder);
-      if (names !== null) this.listings.set(folder, names);
+    await forEachConcurrently(subdirectories, prefetcher.lanes, async (subdirectory) => {
+      const names = await prefetcher.list(subdirectory);
+      if (names !== null) this.listings.set(subdirectory, names);
     });
   }
 
@@ -55,10 +55,10 @@ export class ReadAhead {
    * the files in it that satisfy `isWanted` are prefetched.
    */
   async *pathsIn(
-    folders: readonly string[],
+    subdirectories: readonly string[],
     isWanted: (path: string) => boolean,
   ): AsyncGenerator<string[]> {
-    for (const listed of batchesOf(folders, FOLDERS_PER_BATCH)) {
+    for (const listed of batchesOf(subdirectories, DIRECTORIES_PER_BATCH)) {
       await this.loadListings(listed);
       for (const paths of batchesOf(this.listEach(listed), FILES_PER_BATCH)) {
         await this.load(paths, (path) => (isWanted(path) ? path : null));
@@ -67,16 +67,16 @@ export class ReadAhead {
     }
   }
 
-  private *listEach(folders: readonly string[]): Generator<string> {
-    for (const folder of folders)
-      for (const name of this.listFresh(folder) ?? []) yield `${folder}/${name}`;
+  private *listEach(subdirectories: readonly string[]): Generator<string> {
+    for (const subdirectory of subdirectories)
+      for (const name of this.listFresh(subdirectory) ?? []) yield `${subdirectory}/${name}`;
   }
 
   /** A prefetched listing is used only once, so a retry gets a fresh one from the server. */
-  listFresh(folder: string): string[] | null {
-    const names = this.listings.get(folder);
-    this.listings.delete(folder);
-    return names ?? this.directory.listFresh(folder);
+  listFresh(subdirectory: string): string[] | null {
+    const names = this.listings.get(subdirectory);
+    this.listings.delete(subdirectory);
+    return names ?? this.directory.listFresh(subdirectory);
   }
 
   /** A prefetched file is used only once, so a retry gets fresh data from the server. */

@@ -187,7 +187,7 @@ export class Agent {
    */
   private isProgramOver = false;
   private hasOtherFinished = false;
-  private readonly ending = deferred<number>();
+  private readonly termination = deferred<number>();
 
   constructor(world: AgentWorld) {
     this.world = { ...world, clock: this.lifetime.clock(world.clock) };
@@ -195,7 +195,7 @@ export class Agent {
     this.pool = new ClientPool({ size: workers, clock, outages, send, writeFile });
     this.maps = new OpenMaps(this.pool, send);
     this.served = new ServedProcedures(send);
-    this.ended = this.ending.promise;
+    this.ended = this.termination.promise;
   }
 
   /** Backpressure: the caller should stop reading lines while this is false. */
@@ -545,10 +545,10 @@ export class Agent {
     const notice = this.failFastNotice(outcome);
     const cause = outcome.error === null ? '' : `: ${outcome.error.message}`;
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
-    const ending = this.isProgramOver
+    const termination = this.isProgramOver
       ? 'this member left while the operation was pending'
       : 'the master has ended';
-    const gone = new FlockstepError(code, notice?.text ?? `${ending}${cause}`);
+    const gone = new FlockstepError(code, notice?.text ?? `${termination}${cause}`);
     if (notice !== null) this.world.send(notice);
     for (const id of this.openRequests.removeAll()) this.world.send(refusalOf(id, gone));
     this.maps.close();
@@ -561,7 +561,7 @@ export class Agent {
     const boundedError = error === null ? null : { ...error, message: boundedText(error.message) };
     const ended = { type: 'ended', exitCode, error: boundedError, report };
     this.world.send({ ...ended, ...failedRenewalOf(outcome) } as AgentMessage);
-    this.ending.resolve(exitCode);
+    this.termination.resolve(exitCode);
   }
 
   /**

@@ -114,7 +114,7 @@ const controlPorts = (
         if (isOwn) medium.noteWatcherEvent();
         return isOwn;
       },
-      pace: () => medium.pace(),
+      pollingHints: () => medium.pollingHints(),
     }),
     reach: (reach) => medium.setReach(reach),
     readsQuickly: () => medium.isQuick,

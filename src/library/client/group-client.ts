@@ -183,7 +183,7 @@ export class GroupClient {
       sent = values;
       const shares = values.map(toPayloadFields);
       const question = { ...head, ...fields, ...('value' in given ? shares[0] : { shares }) };
-      return this.lines.begin(question, options, site);
+      return this.lines.startRequest(question, options, site);
     };
     const answer = this.sendInOrder({ outgoing, send, onFailure: refuse });
     const message = await this.trackViewChange(orAbort(answer, options), true);
@@ -253,7 +253,11 @@ export class GroupClient {
     const site = new CallSite();
     const value = await this.transfer.prepareObject(args === undefined ? {} : args)();
     const question = { ...head, arguments: value.json, packed: value.packed } as AgentQuestion;
-    const answer = (await this.lines.begin(question, options, site)) as AgentMessageOf<'answer'>;
+    const answer = (await this.lines.startRequest(
+      question,
+      options,
+      site,
+    )) as AgentMessageOf<'answer'>;
     const { outcome, ok, status, text, packed, receipt } = answer;
     if (status === VIEW_STATUS) this.notifiedViews.ranks = this.membership.current.view;
     if (outcome === 'unknown') return { kind: 'unknown', text, known: null };
@@ -275,7 +279,7 @@ export class GroupClient {
   ): Promise<AgentMessage> {
     const site = new CallSite();
     const send = (...values: LineValue[]): Promise<AgentMessage> =>
-      this.lines.begin(questionOf(...values), options, site);
+      this.lines.startRequest(questionOf(...values), options, site);
     return this.trackViewChange(orAbort(this.sendInOrder({ outgoing, send }), options));
   }
 

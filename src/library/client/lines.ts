@@ -143,14 +143,14 @@ export class Lines {
    * the outcome.
    */
   async ask(question: AgentQuestion, options: WaitOptions = {}): Promise<AgentMessage> {
-    return this.begin(question, options);
+    return this.startRequest(question, options);
   }
 
   /**
    * Like `ask`, but throws E_USAGE synchronously if the request is invalid, in which case nothing
    * is sent.
    */
-  begin(
+  startRequest(
     question: AgentQuestion,
     { signal, deadlineMs }: WaitOptions = {},
     site = new CallSite(),

@@ -83,7 +83,7 @@ export class LockClient {
     // it.
     const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isRunning }) => isRunning);
     const inside = enclosing.filter((outer) => this.running.has(outer)).map(({ id }) => id);
-    const answer = this.lines.begin({ type: 'lock', name, inside }, options, site);
+    const answer = this.lines.startRequest({ type: 'lock', name, inside }, options, site);
     const { id, token } = (await orAbort(answer, options)) as AgentMessageOf<'locked'>;
     const block: Block = { id, name, site, lost: new AbortController(), isRunning: true };
     const { signal } = block.lost;
@@ -112,7 +112,7 @@ export class LockClient {
     block.isRunning = false;
     this.running.delete(block);
     try {
-      await this.lines.begin({ type: 'unlock', lock: block.id }, {}, block.site);
+      await this.lines.startRequest({ type: 'unlock', lock: block.id }, {}, block.site);
     } catch (error) {
       if (!isFlockstepError(error)) throw error;
       abort(block, error);

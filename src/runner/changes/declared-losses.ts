@@ -49,10 +49,10 @@ const LOSS_MESSAGES = {
   overwritten: 'was written again since',
 };
 
-const lossAt = (path: string, fault: keyof typeof LOSS_MESSAGES): Loss => ({
+const lossAt = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
   state: 'lost',
-  reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[fault]}`,
-  ...((fault === 'edited' || fault === 'other-version') && { change: fault }),
+  reason: `${escapeRawBytes(path)} ${LOSS_MESSAGES[problem]}`,
+  ...((problem === 'edited' || problem === 'other-version') && { change: problem }),
 });
 
 /**
@@ -79,13 +79,17 @@ class DeclaredPathChecker {
   }
 
   /** Checks the attempt's output for one `--makes` template. Returns null if it is not lost. */
-  async lossOf(ending: CompletionRecord, revision: number, template: string): Promise<Loss | null> {
-    const { item, result } = ending;
+  async lossOf(
+    completion: CompletionRecord,
+    revision: number,
+    template: string,
+  ): Promise<Loss | null> {
+    const { item, result } = completion;
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
-    const fault = made && (await faultOf(made));
+    const problem = made && (await faultOf(made));
     // A command killed at a time or memory limit is not required to have created its paths.
-    if (fault === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
+    if (problem === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
       return null;
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
@@ -101,10 +105,10 @@ class DeclaredPathChecker {
         path: this.job.declarationAfter(revision, template),
       };
       const later = await faultOf({ name }, since);
-      return later && this.explain(name, later, ending);
+      return later && this.explain(name, later, completion);
     }
     const name = made?.name ?? paths[0];
-    return name === undefined ? null : this.explain(name, fault ?? 'missing', ending);
+    return name === undefined ? null : this.explain(name, problem ?? 'missing', completion);
   }
 
   /**
@@ -113,29 +117,29 @@ class DeclaredPathChecker {
    * attempt did not record them separately.
    */
   async checkNarrowedDeclaration(
-    ending: CompletionRecord,
+    completion: CompletionRecord,
     templates: readonly string[],
   ): Promise<Loss | null> {
-    const { item, result } = ending;
+    const { item, result } = completion;
     for (const made of result.made ?? []) {
       if (templates.includes(made.template)) continue;
       const isNarrowed = this.job
         .declaredBy(result, item)
         .some(({ path }) => path.startsWith(`${made.name}/`));
-      const fault = isNarrowed ? await this.job.faultOf(made) : null;
-      if (fault !== null) return this.explain(made.name, fault, ending);
+      const problem = isNarrowed ? await this.job.faultOf(made) : null;
+      if (problem !== null) return this.explain(made.name, problem, completion);
     }
     return null;
   }
 
   private async explain(
     path: string,
-    fault: 'missing' | 'changed',
-    ending: CompletionRecord,
+    problem: 'missing' | 'changed',
+    completion: CompletionRecord,
   ): Promise<Loss> {
     return lossAt(
       path,
-      fault === 'missing' ? fault : await this.writers.causeOfChange(path, ending),
+      problem === 'missing' ? problem : await this.writers.causeOfChange(path, completion),
     );
   }
 }

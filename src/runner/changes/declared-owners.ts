@@ -171,11 +171,11 @@ export class DeclaredOwners {
     const shard = this.states[shardOf(item, this.states.length)];
     const state = shard?.items.get(item);
     if (state === undefined || !hasResult(state) || state.grants !== token) return null;
-    const fault = await this.context.faultOfMade({ ...made, name: path });
+    const problem = await this.context.faultOfMade({ ...made, name: path });
     // On a retry, this item's earlier attempt already found the path free, so any changed content
     // there came from that attempt.
     const isRetry = attempts > 1 || interruptions + losses > 0;
-    if (fault === 'missing' || (fault !== null && isRetry)) return null;
+    if (problem === 'missing' || (problem !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
   }
 

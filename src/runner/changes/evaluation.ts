@@ -74,10 +74,10 @@ const findLimitMismatches = async (
   states: readonly ShardState[],
   current: EvaluationInputs,
 ): Promise<LimitMismatches> => {
-  const misfits = new Map<string, { token: number; reason: string }>();
-  if (current.limits === null || isNew(states, current)) return misfits;
+  const mismatches = new Map<string, { token: number; reason: string }>();
+  if (current.limits === null || isNew(states, current)) return mismatches;
   const limits = await readChangedLimits(ports, current.epoch, current.limits);
-  if (limits === null) return misfits;
+  if (limits === null) return mismatches;
   await visitCompletions(ports, states, untilOf(states, current), ({ ending, state }) => {
     if (state === null || state.cancelled === true) return;
     const failure = ending.reason === undefined ? undefined : decodeAttemptFailure(ending.reason);
@@ -86,9 +86,9 @@ const findLimitMismatches = async (
       limits.today,
       limits.sinceMs,
     );
-    if (reason !== null) misfits.set(ending.item, { token: ending.token, reason });
+    if (reason !== null) mismatches.set(ending.item, { token: ending.token, reason });
   });
-  return misfits;
+  return mismatches;
 };
 
 export const evaluateResults = async (

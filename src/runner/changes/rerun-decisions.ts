@@ -267,9 +267,9 @@ export const readRerunDecisions = async (
     return compared;
   let { programs = last.programs } = now;
   const isRebuilt = editedPrograms(last.programs, programs).length > 0;
-  const isLineUnchanged =
+  const isCommandUnchanged =
     !isRebuilt && covers(last.programs, programs) && !dropsDeclaration(revisions);
-  if (isLineUnchanged && !(await isMarked(ports, first.epoch))) return compared;
+  if (isCommandUnchanged && !(await isMarked(ports, first.epoch))) return compared;
   if (now.programs === undefined) programs = await withLastSetup(programs, ports, states, until);
   const declaredBy = declaredByAttempts(now.revisions);
   const others = new OtherCommands(rule, now, declaredBy);

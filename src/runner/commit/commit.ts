@@ -501,8 +501,8 @@ export class CommitPath {
     for (const stream of ['stdout', 'stderr'] as const)
       if (streams?.[stream] === null && typeof result.spooled?.[stream] === 'number')
         throw changedOutput(new StageLayout(epoch).stream(lease.item, lease.token, stream));
-    const kept = streams === undefined ? {} : { streams };
-    return { epoch, lease, result, attempt: summary, ...kept, ...about };
+    const streamFields = streams === undefined ? {} : { streams };
+    return { epoch, lease, result, attempt: summary, ...streamFields, ...about };
   }
 
   /** Throws unless `error` is a failed write or sync of a stage, on a disk that may still recover. */

@@ -24,7 +24,7 @@ const JOINED_LINE_BYTES_MAX = 64 * 1024;
 export class ResultTable {
   readonly #files: OutputFiles;
   readonly #directories: Directories;
-  readonly #folder: string;
+  readonly #directory: string;
   readonly #epoch: string;
   readonly #queue = new SerialQueue();
   /**
@@ -45,7 +45,7 @@ export class ResultTable {
   ) {
     this.#files = files;
     this.#directories = directories;
-    this.#folder = outputLayout[folder];
+    this.#directory = outputLayout[folder];
     this.#epoch = epoch;
   }
 
@@ -90,12 +90,12 @@ export class ResultTable {
   }
 
   async #open(): Promise<AppendOnlyFile> {
-    await this.#directories.make(this.#folder);
+    await this.#directories.make(this.#directory);
     const file = await this.#files.createAppendOnly(
-      `${this.#folder}/${tableName(this.#epoch, this.#files.randomName())}`,
+      `${this.#directory}/${tableName(this.#epoch, this.#files.randomName())}`,
     );
     this.#file = file;
-    this.#directories.noteName(`${this.#folder}/`);
+    this.#directories.noteName(`${this.#directory}/`);
     for (const line of this.#unsynced) await file.append(line);
     this.#fileBytes = this.#unsyncedBytes;
     return file;

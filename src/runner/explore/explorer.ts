@@ -277,7 +277,7 @@ export class Explorer {
    * Resolves to the execution's result, or to a failure if the executor did not start or the
    * children could not be measured.
    */
-  async judge(execution: ExecutorRun): Promise<CommandResult> {
+  async evaluate(execution: ExecutorRun): Promise<CommandResult> {
     const { children, explore } = this.#context;
     const { lease } = execution;
     const result = explore.readsStdin ? withStartError(execution.result) : execution.result;

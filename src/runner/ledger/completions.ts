@@ -300,11 +300,11 @@ export function* readCompletions(
       query.onDamage(error);
       continue;
     }
-    for (const ending of reading.endings) {
+    for (const completion of reading.endings) {
       // Formats 2 to 4 did not store the transaction number.
-      const { transaction = until } = ending;
+      const { transaction = until } = completion;
       if (transaction <= after || transaction > until) continue;
-      if (isWanted?.(JSON.stringify(ending)) !== false) yield ending;
+      if (isWanted?.(JSON.stringify(completion)) !== false) yield completion;
     }
   }
 }
@@ -353,9 +353,11 @@ export const saveCompletions = async (
   const written = await directory.createOnce(path, sealRecord(record), options);
   if (written.outcome === 'created') return true;
   // Compare counts, not bytes, because another release may encode the same records differently.
-  const kept = openRecord(written.bytes, ENDINGS);
-  if (kept.ok && kept.value.endings.length >= endings.length) return true;
-  const text = kept.ok ? 'is missing some completion records of its ledger segment' : kept.reason;
+  const existing = openRecord(written.bytes, ENDINGS);
+  if (existing.ok && existing.value.endings.length >= endings.length) return true;
+  const text = existing.ok
+    ? 'is missing some completion records of its ledger segment'
+    : existing.reason;
   throw damageError(directory, { path, text });
 };
 

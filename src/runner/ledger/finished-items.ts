@@ -15,7 +15,7 @@ import { prefetchTransactions, trimCache } from './shard/prefetch.ts';
 /** By default, the search covers all transactions applied to the shard's state. */
 interface FinishedItemsQuery extends Partial<CompletionsQuery> {
   /** Filters completion records before the item's state is decoded, which is expensive. */
-  readonly isWanted?: (ending: CompletionRecord) => boolean;
+  readonly isWanted?: (completion: CompletionRecord) => boolean;
 }
 
 export interface FoundCompletion {
@@ -38,10 +38,10 @@ export function* searchFinishedItems(
 ): Generator<FoundCompletion> {
   const mentioning = (texts?.length ?? 0) > MENTIONS_MAX ? undefined : texts;
   const query = { after: 0, until: shard.number, mentioning, ...rest };
-  for (const ending of readCompletions(directory, shard, query)) {
-    if (isWanted?.(ending) === false) continue;
-    const state = shard.items.get(ending.item);
-    yield { ending, state: state?.grants === ending.token ? state : null };
+  for (const completion of readCompletions(directory, shard, query)) {
+    if (isWanted?.(completion) === false) continue;
+    const state = shard.items.get(completion.item);
+    yield { ending: completion, state: state?.grants === completion.token ? state : null };
   }
 }
 
@@ -49,7 +49,7 @@ export function* searchFinishedItems(
  * Like `searchFinishedItems`, but first fetches the transactions concurrently, which is faster on a
  * file server.
  */
-export async function* fetchEnded(
+export async function* fetchFinishedItems(
   directory: SharedDirectory,
   shard: ShardState,
   query: FinishedItemsQuery,

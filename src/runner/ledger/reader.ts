@@ -65,11 +65,11 @@ export const recoverEach = async (
 ): Promise<void> => {
   const wanted = shards.map(({ state }) => state).filter((state) => !isDeferred(state));
   const logs = await fetchShortLogs(ports, wanted, origin);
-  const pace = pacer(ports.clock);
+  const yieldIfDue = pacer(ports.clock);
   for (const shard of shards) {
     const log = logs[wanted.indexOf(shard.state)] ?? null;
     await shard.recover(origin, isDeferred(shard.state), log);
-    if (log !== null) await pace();
+    if (log !== null) await yieldIfDue();
   }
 };
 

@@ -175,8 +175,9 @@ export class Changes {
     this.verdicts.clear();
     for (const [item, decision] of verdicts) {
       // A joining master must not rerun items that the others have already run in this run.
-      const isOfRun = !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
-      if (!isOfRun) this.verdicts.set(item, decision);
+      const ranInThisRun =
+        !ledger.isFounder && ledger.item(item)?.round === this.revision().revision;
+      if (!ranInThisRun) this.verdicts.set(item, decision);
     }
   }
 

@@ -435,8 +435,8 @@ export class JobWork {
   }
 
   private async import(share: Share): Promise<void> {
-    const isWhole = await this.parts.work.imports.requestScan(share);
-    this.scans = stepScans(this.scans, isWhole ? 'completed' : 'abandoned');
+    const isComplete = await this.parts.work.imports.requestScan(share);
+    this.scans = stepScans(this.scans, isComplete ? 'completed' : 'abandoned');
   }
 
   /**

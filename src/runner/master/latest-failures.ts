@@ -11,7 +11,7 @@ type Failure = Overview['failures'][number];
 const FAILURES_MAX = 10;
 
 export class LatestFailures {
-  private kept: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
+  private recent: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
   /** The number of the last failure collected from each member, by member ID. */
   private readonly lastNumbers = new Map<string, number>();
 
@@ -25,11 +25,11 @@ export class LatestFailures {
     if (fresh.length === 0) return;
     this.lastNumbers.set(incarnation, Math.max(...fresh.map(({ number }) => number)));
     const list = fresh.map(({ number: _, ...failure }) => ({ host, ...failure, atMs: nowMs }));
-    this.kept = [...this.kept, ...list].slice(-FAILURES_MAX);
+    this.recent = [...this.recent, ...list].slice(-FAILURES_MAX);
   }
 
   list(nowMs: number): Failure[] {
-    return this.kept.map(({ atMs, ...failure }) => ({
+    return this.recent.map(({ atMs, ...failure }) => ({
       ...failure,
       agoMs: Math.round(nowMs - atMs),
     }));

@@ -56,9 +56,9 @@ export class StartNotices {
     const revision = await findAbandonedRevision(ports, view.epoch, revisions);
     if (revision === null) return;
     await ledger.catchUp();
-    const kept = countUnreplacedResults(ledger.states(), revision);
-    if (kept.text !== null) ports.log.warn(DESPITE_QUIET, kept.text);
-    await markReported(ports, view.epoch, revision, kept);
+    const unreplaced = countUnreplacedResults(ledger.states(), revision);
+    if (unreplaced.text !== null) ports.log.warn(DESPITE_QUIET, unreplaced.text);
+    await markReported(ports, view.epoch, revision, unreplaced);
   }
 
   /**

@@ -406,9 +406,9 @@ export class AttemptOutcome {
     await this.reportFailed(lease, reason);
   }
 
-  private async reportFailed(lease: Lease, reason: string, said = ''): Promise<void> {
+  private async reportFailed(lease: Lease, reason: string, outputLine = ''): Promise<void> {
     this.parts.counters.failed += 1;
-    this.parts.status.noteFailure(lease, reason, said);
+    this.parts.status.noteFailure(lease, reason, outputLine);
     this.context.emit({ kind: 'attempt-failed', ...lease, reason, final: true });
     await this.reportSettlement(lease, 'failed');
   }

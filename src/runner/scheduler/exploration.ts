@@ -26,7 +26,7 @@ interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'h
 
 interface Pending {
   readonly result: CommandResult;
-  readonly judged: Promise<CommandResult>;
+  readonly evaluated: Promise<CommandResult>;
 }
 
 export class Exploration implements Workload {
@@ -69,15 +69,20 @@ export class Exploration implements Workload {
     return this.context.children.equip(batchOf(assignment), worker, assignment);
   }
 
-  judge(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void {
+  evaluate(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void {
     const hasCrashed = findingOf(result, this.context.options) !== null;
     const { acceptExit } = this.context.options;
     const listedStatuses =
       acceptExit === 'any' ? [] : acceptExit.filter((end) => typeof end === 'number');
-    const judged = this.context.explorer.judge({ ...running, result, hasCrashed, listedStatuses });
-    this.pending.set(running, { result, judged });
+    const evaluated = this.context.explorer.evaluate({
+      ...running,
+      result,
+      hasCrashed,
+      listedStatuses,
+    });
+    this.pending.set(running, { result, evaluated });
     loop.track(
-      judged.then((ended) => {
+      evaluated.then((ended) => {
         if (this.pending.delete(running)) loop.endAttempt(running, ended);
       }),
     );
@@ -122,10 +127,10 @@ export class Exploration implements Workload {
   private freeWorkersIfUnproved(loop: WorkLoop): void {
     if (this.pending.size + this.unsubmitted.size === 0 || this.context.hasValidProof()) return;
     for (const item of this.unsubmitted.keys()) this.noteSubmitted({ item });
-    for (const [running, { result, judged }] of this.pending) {
+    for (const [running, { result, evaluated }] of this.pending) {
       if (result.released === true) continue;
       this.pending.delete(running);
-      loop.endAttempt(running, result, judged);
+      loop.endAttempt(running, result, evaluated);
     }
   }
 

@@ -38,7 +38,7 @@ interface OpenCall {
    * Tracks the wait for the files of an outcome to become visible on this host. The outcome is
    * identified by the item's phase and lease token.
    */
-  unseen?: { readonly ending: string; readonly sinceMs: number; dueMs: number };
+  unseen?: { readonly outcomeKey: string; readonly sinceMs: number; dueMs: number };
   wasRepeated?: true;
   /**
    * The outcome that `readAhead` prefetched, and the lease token of the attempt that produced it.
@@ -144,8 +144,9 @@ export class MapFollower {
     if (state.phase === 'done' && ahead?.token === state.grants && ahead.outcome !== null)
       return ahead.outcome;
     const nowMs = clock.now();
-    const ending = `${state.phase} ${state.grants}`;
-    if (call.unseen?.ending !== ending) call.unseen = { ending, sinceMs: nowMs, dueMs: nowMs };
+    const outcomeKey = `${state.phase} ${state.grants}`;
+    if (call.unseen?.outcomeKey !== outcomeKey)
+      call.unseen = { outcomeKey: outcomeKey, sinceMs: nowMs, dueMs: nowMs };
     if (nowMs < call.unseen.dueMs) return null;
     const waitedMs = nowMs - call.unseen.sinceMs;
     call.unseen.dueMs = nowMs + Math.min(waitedMs, UNSEEN_POLL_MS_MAX);

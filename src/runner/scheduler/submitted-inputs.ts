@@ -39,9 +39,9 @@ export const createInputSubmitter = (
   const byName = new SerialQueue();
   let loaded: Promise<void> | undefined;
   const add = async ({ name, content }: SubmittedInput): Promise<SubmitInputOutcome> => {
-    const kept = await corpus.keep(content);
-    if ('refused' in kept) return { kind: 'refused', text: kept.refused };
-    const { id: item, bytes } = kept;
+    const stored = await corpus.keep(content);
+    if ('refused' in stored) return { kind: 'refused', text: stored.refused };
+    const { id: item, bytes } = stored;
     if (name !== null)
       await (loaded ??= ledger.refresh().then(() => names.load(ledger.selector.states)));
     const atNs = names.nextTime(clock.wall());

@@ -612,7 +612,7 @@ export class Scheduler {
       );
       return;
     }
-    this.context.workload.judge(this.loop, running, result);
+    this.context.workload.evaluate(this.loop, running, result);
   }
 
   private endAttempt(

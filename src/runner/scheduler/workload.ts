@@ -65,7 +65,7 @@ export interface Workload {
    * Evaluates the result of a command. Must call `loop.endAttempt` exactly once, immediately or
    * later.
    */
-  judge(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void;
+  evaluate(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void;
   /** Runs `store`, which submits the attempt's result, if there is one, to the ledger. */
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void>;
   /** Returns a promise that the next claim must wait for, or null. */
@@ -93,7 +93,7 @@ export const plainWorkload = (usesOut: boolean): Workload => ({
   holdsClaims: false,
   outOf: (_lease, stage) => stage,
   configure: (_worker, assignment) => assignment,
-  judge: (loop, running, result) => loop.endAttempt(running, result),
+  evaluate: (loop, running, result) => loop.endAttempt(running, result),
   submit: (_lease, _result, store) => store(),
   beforeClaim: () => null,
   itemsOf: () => [],

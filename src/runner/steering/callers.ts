@@ -59,5 +59,5 @@ export const hasLegacyMasters = async (
 ): Promise<boolean> => {
   if ((readMemberRoster(ports.directory, view)?.schema ?? ROSTER.schema) === ROSTER.schema)
     return false;
-  return !(await awaitMembersGone(ports, view, signal, (watch) => watch.hasSeenLife));
+  return !(await awaitMembersGone(ports, view, signal, (watch) => watch.hasSeenHeartbeat));
 };

@@ -119,7 +119,7 @@ class Confirmer {
       ignoreFailure(error);
       found = { trouble: messageOf(error) };
     }
-    const isLive = this.hasAnswer || this.watch.hasSeenLife;
+    const isLive = this.hasAnswer || this.watch.hasSeenHeartbeat;
     return {
       isLive,
       isSilent: this.watch.hasSilentMember,

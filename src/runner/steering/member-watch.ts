@@ -25,7 +25,7 @@ export class MemberWatch {
   }
 
   /** True once any master's register has changed during the watch. */
-  get hasSeenLife(): boolean {
+  get hasSeenHeartbeat(): boolean {
     return [...this.watched.values()].some(({ register }) => register.hasMoved);
   }
 

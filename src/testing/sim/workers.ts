@@ -62,7 +62,7 @@ interface Worker {
   state: 'down' | 'ready' | 'busy' | 'stopped';
   assignment: Assignment | null;
   startedMs: number;
-  ending: Timer | null;
+  finishTimer: Timer | null;
 }
 
 const toBytes = (content: Uint8Array | string | undefined): Uint8Array =>
@@ -106,7 +106,7 @@ export class SimulatedWorkers implements WorkerPool {
       state: 'down',
       assignment: null,
       startedMs: 0,
-      ending: null,
+      finishTimer: null,
     }));
   }
 
@@ -148,8 +148,8 @@ export class SimulatedWorkers implements WorkerPool {
     for (const worker of this.workers) {
       const { index, state, assignment } = worker;
       if (state !== 'busy' || assignment === null || !isMeant(assignment)) continue;
-      worker.ending?.cancel();
-      worker.ending = this.after(KILL_MS, `killed worker ${index}`, () =>
+      worker.finishTimer?.cancel();
+      worker.finishTimer = this.after(KILL_MS, `killed worker ${index}`, () =>
         this.finish(worker, assignment, { signal: 'SIGTERM' }),
       );
     }
@@ -179,7 +179,7 @@ export class SimulatedWorkers implements WorkerPool {
     const input = inputPath === undefined ? null : this.host.read(inputPath);
     if (inputPath !== undefined && input === null) {
       const execution = { exitStatus: 66, stderr: `${inputPath}: no such file\n` };
-      worker.ending = this.after(1, `worker ${worker.index} failed`, () =>
+      worker.finishTimer = this.after(1, `worker ${worker.index} failed`, () =>
         this.finish(worker, assignment, execution),
       );
       return;
@@ -188,7 +188,7 @@ export class SimulatedWorkers implements WorkerPool {
     const durationMs = execution.durationMs ?? 1;
     const timedOut = assignment.timeoutMs > 0 && durationMs > assignment.timeoutMs;
     if (!timedOut && durationMs === Number.POSITIVE_INFINITY) return;
-    worker.ending = this.after(
+    worker.finishTimer = this.after(
       timedOut ? assignment.timeoutMs + KILL_MS : durationMs,
       `worker ${worker.index} ended`,
       () => {
@@ -211,7 +211,7 @@ export class SimulatedWorkers implements WorkerPool {
     const { faults, random } = this.context;
     const result = this.resultOf(worker, assignment, execution, timedOut);
     worker.assignment = null;
-    worker.ending = null;
+    worker.finishTimer = null;
     worker.state = 'down';
     this.events?.result(result);
     this.after(0.1, `worker ${worker.index} ready`, () => this.becomeReady(worker));
@@ -268,7 +268,7 @@ export class SimulatedWorkers implements WorkerPool {
   /** Ends the worker host, and with it all workers and their commands. */
   private end(): void {
     this.dead = true;
-    for (const worker of this.workers) worker.ending?.cancel();
+    for (const worker of this.workers) worker.finishTimer?.cancel();
   }
 
   private outcome(elapsedMs: number): ShutdownOutcome {

@@ -11,11 +11,11 @@ test('wait keeps waiting for a silent master whose TTL has not expired', async (
   await job.untilBegun(1);
   master.child.kill('SIGSTOP');
 
-  // `waitForJob` calls `askAgain` each time it checks whether the job has ended and decides to keep
+  // `waitForJob` calls `resetQueryBackoff` each time it checks whether the job has ended and decides to keep
   // waiting.
   const enough = new AbortController();
   let judgements = 0;
-  t.mock.method(StatusFollower.prototype, 'askAgain', () => {
+  t.mock.method(StatusFollower.prototype, 'resetQueryBackoff', () => {
     judgements += 1;
     if (judgements === 2) enough.abort();
   });

@@ -259,7 +259,7 @@ test('a write to a shared directory does not put results of a newer command revi
   const read = { name: 'db', directory: {} };
   rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
   assert.deepEqual(
-    [1, 2, 3].map((revision) => rule.judge(read, true, revision)),
+    [1, 2, 3].map((revision) => rule.evaluate(read, true, revision)),
     ['doubted', 'doubted', 'directory'],
   );
 });
@@ -269,7 +269,7 @@ test('a shared file stays in doubt while an unfinished command may have written 
   const verdicts = [true, false].map((isUnfinished) => {
     const rule = new PathRule(() => isUnfinished);
     rule.noteWrites([log], [log]);
-    return rule.judge(log, true);
+    return rule.evaluate(log, true);
   });
   assert.deepEqual(verdicts, ['doubted', 'edited']);
 });

@@ -64,17 +64,17 @@ describe('storage speed classification', () => {
       [QUICK_MS, APART, false],
     ] as const) {
       const medium = mediumOf(rereadMs, reach);
-      assert.equal(medium.pace().watcherSeesAll, false, 'before anything was told');
+      assert.equal(medium.pollingHints().watcherSeesAll, false, 'before anything was told');
       medium.noteWatcherEvent();
-      assert.equal(medium.pace().watcherSeesAll, watcherSeesAll);
+      assert.equal(medium.pollingHints().watcherSeesAll, watcherSeesAll);
     }
   });
 
   it('the minimum polling interval grows with read latency', () => {
-    assert.equal(mediumOf(null).pace().pollMinMs, 0);
-    assert.equal(mediumOf(QUICK_MS).pace().pollMinMs, 0);
-    assert.equal(mediumOf(2).pace().pollMinMs, 1);
-    assert.equal(mediumOf(500).pace().pollMinMs, 5);
+    assert.equal(mediumOf(null).pollingHints().pollMinMs, 0);
+    assert.equal(mediumOf(QUICK_MS).pollingHints().pollMinMs, 0);
+    assert.equal(mediumOf(2).pollingHints().pollMinMs, 1);
+    assert.equal(mediumOf(500).pollingHints().pollMinMs, 5);
   });
 });
 

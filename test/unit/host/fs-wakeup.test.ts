@@ -74,7 +74,7 @@ describe('polling intervals', () => {
   it('waits respect the minimum polling interval of a remote file system', async (test) => {
     const pollMinMs = 4;
     const pace = () => ({ watcherSeesAll: false, pollMinMs });
-    const wakeup = new DirectoryWakeup({ clock, watched: null, pace });
+    const wakeup = new DirectoryWakeup({ clock, watched: null, pollingHints: pace });
     test.after(() => wakeup.close());
     const started = clock.now();
     for (let attempt = 0; attempt < 12; attempt++) await wakeup.wait(started + FOREVER_MS, attempt);
@@ -85,7 +85,7 @@ describe('polling intervals', () => {
     let watcherSeesAll = false;
     const root = temporaryDirectory(test);
     const pace = () => ({ watcherSeesAll, pollMinMs: 0 });
-    const wakeup = new DirectoryWakeup({ clock, watched: root, pace });
+    const wakeup = new DirectoryWakeup({ clock, watched: root, pollingHints: pace });
     test.after(() => wakeup.close());
     assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const timers = test.mock.method(globalThis, 'setTimeout');
@@ -119,7 +119,7 @@ describe('wakeups', () => {
   it('a write in the watched directory wakes both wait() and idle()', async (test) => {
     const root = temporaryDirectory(test);
     const pace = () => ({ watcherSeesAll: true, pollMinMs: FOREVER_MS });
-    const wakeup = new DirectoryWakeup({ clock, watched: root, pace });
+    const wakeup = new DirectoryWakeup({ clock, watched: root, pollingHints: pace });
     test.after(() => wakeup.close());
     assert.ok(wakeup.watching, 'the directory has an inotify watch');
     const untilMs = clock.now() + FOREVER_MS;

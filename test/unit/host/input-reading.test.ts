@@ -262,7 +262,7 @@ test('long hashing shows progress at growing intervals', (t) => {
     (line) => lines.push(line),
     () => nowMs,
   );
-  const onRead = progress.begin('reads.bam', 1000 * MIB);
+  const onRead = progress.startFile('reads.bam', 1000 * MIB);
   for (nowMs = 1000; nowMs <= 10_000; nowMs += 1000) onRead(100 * MIB);
   assert.deepEqual(
     lines.map((line) => /\d+%/.exec(line)?.[0]),

@@ -6,7 +6,7 @@ import { checkState } from '../../../src/runner/ledger/rules/invariants.ts';
 import { Draft, emptyShard, type ShardState } from '../../../src/runner/ledger/rules/ledger.ts';
 import { prepare, type NewItem } from '../../../src/runner/ledger/rules/requests.ts';
 import {
-  atOnce,
+  runToCompletion,
   captureShard,
   decodeSnapshot,
   encodeSnapshot,
@@ -71,8 +71,8 @@ const finished = async (): Promise<ShardState> => {
 };
 
 const restored = (captured: CapturedShard): ShardState => {
-  const bytes = atOnce(encodeSnapshot(captured, ORIGIN, BINARY));
-  const found = atOnce(decodeSnapshot(bytes, captured.header, BINARY));
+  const bytes = runToCompletion(encodeSnapshot(captured, ORIGIN, BINARY));
+  const found = runToCompletion(decodeSnapshot(bytes, captured.header, BINARY));
   assert.ok(found.ok, found.ok ? '' : found.reason);
   return found.state;
 };

@@ -16,7 +16,7 @@ import {
 } from '../../../src/runner/ledger/rules/ledger.ts';
 import { prepare, type LedgerRequest } from '../../../src/runner/ledger/rules/requests.ts';
 import {
-  atOnce,
+  runToCompletion,
   decodeSnapshot,
   difference,
   encodeSnapshot,
@@ -82,10 +82,10 @@ const busyShard = (done = 3): ShardState => {
 };
 
 const bytesOf = (state: ShardState): Buffer =>
-  Buffer.from(atOnce(encodeSnapshot(captureShard(state), incarnationOf(0))));
+  Buffer.from(runToCompletion(encodeSnapshot(captureShard(state), incarnationOf(0))));
 
 const restored = (bytes: Uint8Array): Restored =>
-  atOnce(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
+  runToCompletion(decodeSnapshot(bytes, { epoch, shard: 0, shards: 1 }));
 
 test('a shard restored from a snapshot has the same state and claim order', () => {
   const state = busyShard(2000);
@@ -226,7 +226,7 @@ test('the table of done items finds every stored item and no other', () => {
   assert.ok(!table.add({ id: idOf(7), token: 8, record: null, ...unnamed }));
   assert.equal(table.count, count);
   for (let index = 0; index < count; index++) {
-    const { token, record: kept } = table.ending(table.find(itemOf(index)));
+    const { token, record: kept } = table.completionAt(table.find(itemOf(index)));
     assert.equal(token, index + 1);
     assert.equal(kept, index % 3 ? '' : itemOf(index + 1));
   }
@@ -273,7 +273,7 @@ test('a packed snapshot is unaffected by changes made between capture and encodi
   const state = busyShard();
   const captured = captureShard(state, true);
   ask(state, { kind: 'claim', count: 3 }, { kind: 'add', items: [newItem(500)] });
-  const back = restored(atOnce(encodeSnapshot(captured, incarnationOf(0))));
+  const back = restored(runToCompletion(encodeSnapshot(captured, incarnationOf(0))));
   assert.ok(back.ok);
   assert.equal(difference(busyShard(), back.state), null);
 });
@@ -285,7 +285,7 @@ test('a snapshot with duplicated or truncated packed items is rejected', () => {
     [[...captured.packs, ...captured.packs], 'it names a packed item twice'],
     [cut, 'a line of packed items is incomplete'],
   ] as const) {
-    const bytes = atOnce(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
+    const bytes = runToCompletion(encodeSnapshot({ ...captured, packs }, incarnationOf(0)));
     assert.deepEqual(restored(bytes), { ok: false, reason });
   }
 });

@@ -37,8 +37,8 @@ const failing = (errno: string, failures: number) => {
       path: 'shard/segment/7.json',
       bytes: new Uint8Array(1),
       isDecided,
-      folder: 'shard/segment',
-      goOn: async () => void (seen.asked += 1),
+      segmentPath: 'shard/segment',
+      loadNewerSnapshot: async () => void (seen.asked += 1),
     });
   return { seen, create };
 };

@@ -98,7 +98,7 @@ export class Computation {
   state: State = { round: 0 };
   readonly leader: Leader;
   private readonly context: ComputationContext;
-  private readonly begun: IterateCall;
+  private readonly iterateCall: IterateCall;
   /** The identity of the program that started the computation. File names are derived from it. */
   private program: IterationProgram;
   /** The pending group operations started by `step`. */
@@ -107,12 +107,12 @@ export class Computation {
   private isDisturbed = false;
   private recovery = 0;
 
-  constructor(context: ComputationContext, begun: IterateCall, wait: OperationWait) {
+  constructor(context: ComputationContext, iterateCall: IterateCall, wait: OperationWait) {
     this.context = context;
-    this.begun = begun;
-    this.program = begun.program;
+    this.iterateCall = iterateCall;
+    this.program = iterateCall.program;
     this.wait = wait;
-    this.leader = new Leader(context, begun);
+    this.leader = new Leader(context, iterateCall);
   }
 
   /** Runs the computation to its end, and returns the final instruction for the client. */
@@ -168,9 +168,9 @@ export class Computation {
 
   private continuedProgram(): IterationProgram {
     const { directory, epoch } = this.context.link;
-    const { program, caller } = this.begun;
+    const { program, caller } = this.iterateCall;
     const records = readNewestRecords(directory, epoch, program.position, { fallsBack: true });
-    const continued = continuedRecord(this.begun, records);
+    const continued = continuedRecord(this.iterateCall, records);
     if (continued !== undefined || caller?.legacy === undefined)
       return continued?.program ?? program;
     // If release 0.2.0 stored this computation and all its records are damaged, use the legacy
@@ -192,7 +192,10 @@ export class Computation {
     const { rosters } = this.context;
     if (rosters.isFounder && roster.ids[0] !== rosters.ownId) return;
     for (const [rank, id] of roster.ids.entries())
-      this.begun.used.compareWithMember(describeRosterMember(roster, id), statuses[rank]?.used);
+      this.iterateCall.used.compareWithMember(
+        describeRosterMember(roster, id),
+        statuses[rank]?.used,
+      );
   }
 
   /**
@@ -207,9 +210,9 @@ export class Computation {
       if (record === null) return false;
       if ((yield* this.offer(record.state)).isLast !== true) return false;
       notify(finishedNotice(record.state.round));
-      for (const line of otherComputationNotices(this.begun, this.program, this.records()))
+      for (const line of otherComputationNotices(this.iterateCall, this.program, this.records()))
         notify(line);
-      this.begun.used.compareWithStored(record);
+      this.iterateCall.used.compareWithStored(record);
       return true;
     }
   }
@@ -238,7 +241,7 @@ export class Computation {
    */
   private refuseIfOthersAreOlder({ ids }: Roster): void {
     const { isFounder } = this.context.rosters;
-    if (isFounder || this.begun.caller === undefined || this.state.round > 0) return;
+    if (isFounder || this.iterateCall.caller === undefined || this.state.round > 0) return;
     const [newest] = this.records();
     if (newest !== undefined && newest.caller === undefined && ids.includes(newest.incarnation))
       this.refuse('a newer release of flockstep');
@@ -256,7 +259,7 @@ export class Computation {
   ): Promise<{ roster: Roster; statuses: IterationStatus[]; verdict: MeetingDecision }> {
     const { collectives } = this.context;
     const { failure, damaged } = setback ?? {};
-    const { caller, used } = this.begun;
+    const { caller, used } = this.iterateCall;
     for (;;) {
       this.wait.signal.throwIfAborted();
       try {
@@ -296,7 +299,7 @@ export class Computation {
     const rank = roster.ids.indexOf(rosters.ownId);
     const leader = rank === 0 ? this.leader : null;
     const place = { rank, members: [...roster.ids], view: roster.view, recovery: this.recovery };
-    const mayHold = this.begun.canHold && roster.ids.length === 1;
+    const mayHold = this.iterateCall.canHold && roster.ids.length === 1;
     let isAfterLast = false;
     try {
       const unshared = yield* this.fetchHeldState();
@@ -318,7 +321,7 @@ export class Computation {
 
         const verdict = { type: 'verdict', isLast: untilReport.isLast === true } as const;
         isAfterLast = verdict.isLast;
-        if (leader?.judge(state, verdict.isLast) === true) {
+        if (leader?.handleUntilResult(state, verdict.isLast) === true) {
           const unstored = yield* this.fetchHeldState();
           if (unstored !== undefined) return this.setbackFromError(roster, unstored);
           await leader.save(this.state, verdict.isLast);

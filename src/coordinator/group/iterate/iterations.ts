@@ -74,7 +74,7 @@ export class Iterations {
   }
 
   /** Runs a group operation. Throws E_USAGE if it would interfere with a running `iterate`. */
-  async beside<T>(
+  async runOperation<T>(
     { type }: GroupOperation,
     wait: OperationWait,
     perform: () => Promise<T>,

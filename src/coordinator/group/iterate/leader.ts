@@ -27,7 +27,7 @@ export class Leader {
   /** The size of the group when this member last started or resumed rounds as rank 0. */
   members = 0;
   private readonly context: GroupContext;
-  private readonly begun: IterateCall;
+  private readonly iterateCall: IterateCall;
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /**
@@ -37,9 +37,9 @@ export class Leader {
    */
   private isNoticeDue = false;
 
-  constructor(context: GroupContext, begun: IterateCall) {
+  constructor(context: GroupContext, iterateCall: IterateCall) {
     this.context = context;
-    this.begun = begun;
+    this.iterateCall = iterateCall;
   }
 
   get newest(): StoredIterationState | undefined {
@@ -81,11 +81,11 @@ export class Leader {
   }
 
   get hasIntervalPassed(): boolean {
-    return this.context.clock.now() - this.storedAtMs >= this.begun.storeIntervalMs;
+    return this.context.clock.now() - this.storedAtMs >= this.iterateCall.storeIntervalMs;
   }
 
   /** Handles the result of `until`. Returns whether the state must be stored. */
-  judge({ round }: State, isLast: boolean): boolean {
+  handleUntilResult({ round }: State, isLast: boolean): boolean {
     const { newest } = this;
     const { notify } = this.context.agent;
     if (this.isNoticeDue) notify((isLast ? finishedNotice : resumedNotice)(round));
@@ -99,7 +99,8 @@ export class Leader {
     const { newest, members } = this;
     // When a state is stored again, keep the record of the values that it was originally computed
     // with.
-    const used = newest?.state.round === state.round ? (newest.used ?? []) : this.begun.used.values;
+    const used =
+      newest?.state.round === state.round ? (newest.used ?? []) : this.iterateCall.used.values;
     const at = Math.round(clock.wall());
     try {
       await this.store.save({ state, isLast, members, at, ...(used.length > 0 && { used }) });
@@ -122,16 +123,23 @@ export class Leader {
     const { link, agent } = this.context;
     const { clock, notify } = agent;
     const records = readNewestRecords(link.directory, link.epoch, program.position);
-    this.opened = await StateStore.open({ ...link, ...this.begun, program, view, clock, notify });
+    this.opened = await StateStore.open({
+      ...link,
+      ...this.iterateCall,
+      program,
+      view,
+      clock,
+      notify,
+    });
     const round = this.newest?.state.round ?? 0;
     // If this member has unstored rounds, store the next state immediately. If every new rank 0
     // waited a full interval, short batch jobs would never store one.
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
     this.isNoticeDue = this.newest?.isLast === true;
     if (held.round > 0 && !this.isNoticeDue) return;
-    const notice = round > 0 ? resumedNotice(round) : restartNotice(this.begun, records);
+    const notice = round > 0 ? resumedNotice(round) : restartNotice(this.iterateCall, records);
     if (notice !== null && !this.isNoticeDue) notify(notice);
-    for (const line of otherComputationNotices(this.begun, program, records)) notify(line);
-    if (this.newest !== undefined) this.begun.used.compareWithStored(this.newest);
+    for (const line of otherComputationNotices(this.iterateCall, program, records)) notify(line);
+    if (this.newest !== undefined) this.iterateCall.used.compareWithStored(this.newest);
   }
 }

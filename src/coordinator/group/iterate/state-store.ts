@@ -116,9 +116,9 @@ export class StateStore {
    * have read `current` first.
    */
   async sweep(current: State): Promise<void> {
-    const kept = [current, ...this.stored.map(({ state }) => state)].map(stateValueFile);
+    const retained = [current, ...this.stored.map(({ state }) => state)].map(stateValueFile);
     for (const file of this.values) {
-      if (kept.includes(file)) continue;
+      if (retained.includes(file)) continue;
       this.values.delete(file);
       await this.remove(this.valuePath(file));
     }

@@ -46,9 +46,9 @@ export const allLeave = (members: readonly MemberStatus[]): boolean =>
 /** The members and cause of the next view, or null if no change is needed. */
 export const neededChange = (status: ViewStatus): MembershipChange | null => {
   const { members, joiners } = status;
-  const ending = allLeave(members);
+  const areAllLeaving = allLeave(members);
   const isStaying = ({ state }: MemberStatus): boolean =>
-    !isDropped(state) && (ending || state !== 'leaving');
+    !isDropped(state) && (areAllLeaving || state !== 'leaving');
   const staying = members.filter(isStaying);
   const named = (states: readonly MemberState[]): string[] =>
     members
@@ -57,7 +57,7 @@ export const neededChange = (status: ViewStatus): MembershipChange | null => {
   const left = named(['leaving', 'gone']);
   const evicted = named(['lost']);
   const known = new Set(members.map(({ member }) => member.incarnation));
-  const joined = ending
+  const joined = areAllLeaving
     ? []
     : joiners
         .filter(({ incarnation }) => !known.has(incarnation))

@@ -40,7 +40,7 @@ export interface ProbationFacts {
   /** The number of clients among the members. */
   readonly clients: number;
   /** The lock types that the probation may try. */
-  readonly wish: LockOption;
+  readonly preference: LockOption;
   /**
    * The number of clients, including this candidate's, that have had a failure for which
    * `mayBeRootsFault` is true.
@@ -78,9 +78,9 @@ const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string |
   return suspicionText(suspicion, ofCandidate === ofRoot ? () => 'on either host' : onHost);
 };
 
-const isLocalByOption = ({ hosts, wish }: ProbationFacts, rank: number): boolean => {
+const isLocalByOption = ({ hosts, preference }: ProbationFacts, rank: number): boolean => {
   const mount = hosts.get(rank)?.mount;
-  return mount !== undefined && optionThatKeepsLocal(mount, wish) !== null;
+  return mount !== undefined && optionThatKeepsLocal(mount, preference) !== null;
 };
 
 /**

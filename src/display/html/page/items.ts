@@ -8,7 +8,7 @@ import type { ITEM_HEADINGS, ReportData } from '../data.ts';
 import { countText } from '../headline.ts';
 import { EVERYTHING, Selection, type Filter, type SortOrder, type SortKey } from '../selection.ts';
 import { button, el, section, type ElementChild } from './dom.ts';
-import { momentText, formatCompactDuration } from '../../text/time.ts';
+import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
 const ROW_PX = 28;
 /** Extra height, so that a horizontal scroll bar does not hide the last row. */
@@ -80,7 +80,7 @@ const columnsOf = (data: ReportData): Column[] => {
     lines[items.line[item] ?? -1] || (causes[items.cause[item] ?? -1]?.text ?? '');
   const began = numberCells(items.start, (since) => momentText(data.from + since));
   const usage = [
-    { title: 'cpu time', key: 'cpu', text: formatCompactDuration },
+    { title: 'cpu time', key: 'cpu', text: formatTrimmedDuration },
     {
       title: 'peak memory',
       key: 'memory',
@@ -111,7 +111,7 @@ const columnsOf = (data: ReportData): Column[] => {
       text: indexed(value, values),
     })),
     column('exit', 'outcome', 'exit minor', indexed(items.outcome, outcomes)),
-    column('took', 'took', 'number', numberCells(items.took, formatCompactDuration)),
+    column('took', 'took', 'number', numberCells(items.took, formatTrimmedDuration)),
     column('tries', 'attempts', 'number tries minor', numberCells(items.attempts, String)),
     column('host', 'host', 'host minor', indexed(items.host, hosts)),
     column('began', 'start', 'began minor', began),

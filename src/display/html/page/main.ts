@@ -16,7 +16,7 @@ import {
 } from './dom.ts';
 import { ItemTableView } from './items.ts';
 import { TimeCharts } from './time-charts.ts';
-import { momentText, formatCompactDuration, zoneText } from '../../text/time.ts';
+import { momentText, formatTrimmedDuration, zoneText } from '../../text/time.ts';
 import { timelineSection } from './timeline.ts';
 
 const unpackReport = async (packed: string): Promise<ReportData> => {
@@ -62,10 +62,10 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
         ? []
         : [
             figure(
-              formatCompactDuration(wallMs),
-              pausedMs > 0 ? `wall time, ${formatCompactDuration(pausedMs)} idle` : 'wall time',
+              formatTrimmedDuration(wallMs),
+              pausedMs > 0 ? `wall time, ${formatTrimmedDuration(pausedMs)} idle` : 'wall time',
             ),
-            figure(formatCompactDuration(commandMs), 'command time'),
+            figure(formatTrimmedDuration(commandMs), 'command time'),
             figure(atOnce.toFixed(1), 'mean concurrency'),
           ]),
     ),
@@ -115,7 +115,7 @@ const hostsSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
     countText(done),
     countText(failed),
     ...(hasRetried ? [countText(retried)] : []),
-    formatCompactDuration(commandMs),
+    formatTrimmedDuration(commandMs),
   ]);
   const columns: TableColumn[] = [
     { title: 'host' },
@@ -133,13 +133,13 @@ const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
   if (times.count === 0) return null;
   const most = Math.max(...times.bins.map(({ count }) => count));
   const bins = times.bins.map(({ fromMs, toMs, count }): ElementChild[] => [
-    `${formatCompactDuration(fromMs)} to ${formatCompactDuration(toMs)}`,
+    `${formatTrimmedDuration(fromMs)} to ${formatTrimmedDuration(toMs)}`,
     stackedBar([{ part: count / most, kind: 'busy' }]),
     countText(count),
   ]);
   const slowest = times.slowest.map((item): ElementChild[] => [
     button(data.items.names[item] ?? '', () => items.show(item)),
-    formatCompactDuration(data.items.took[item] ?? 0),
+    formatTrimmedDuration(data.items.took[item] ?? 0),
     data.hosts[data.items.host[item] ?? -1] ?? '',
   ]);
   return section(
@@ -148,9 +148,9 @@ const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
     el(
       'p',
       {},
-      `Half of them took at most ${formatCompactDuration(times.medianMs)}, ` +
-        `90% at most ${formatCompactDuration(times.p90Ms)}, ` +
-        `99% at most ${formatCompactDuration(times.p99Ms)}; the mean is ${formatCompactDuration(times.meanMs)}.`,
+      `Half of them took at most ${formatTrimmedDuration(times.medianMs)}, ` +
+        `90% at most ${formatTrimmedDuration(times.p90Ms)}, ` +
+        `99% at most ${formatTrimmedDuration(times.p99Ms)}; the mean is ${formatTrimmedDuration(times.meanMs)}.`,
     ),
     el(
       'div',

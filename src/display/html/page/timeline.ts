@@ -17,7 +17,7 @@ import {
   type TimeChart,
   type TimeCharts,
 } from './time-charts.ts';
-import { momentText, formatCompactDuration } from '../../text/time.ts';
+import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
 const HEIGHT = 640;
 const LANE_MAX = 12;
@@ -162,8 +162,8 @@ const laneRows = (hosts: readonly HostLanes[], wallMs: number): ElementChild[][]
       host,
       countText(lanes.length),
       countText(spans.length),
-      formatCompactDuration(first),
-      formatCompactDuration(last),
+      formatTrimmedDuration(first),
+      formatTrimmedDuration(last),
       `${Math.round(share * 100)} %`,
     ];
   });
@@ -207,7 +207,7 @@ const pointedAt = (plot: uPlot, data: ReportData, bands: readonly Band[]): Point
   const texts = near === undefined ? [] : [near.text];
   if (found !== null) {
     const { band, span } = found;
-    const took = formatCompactDuration(span.end - span.start);
+    const took = formatTrimmedDuration(span.end - span.start);
     texts.push(`${data.items.names[span.item]} on ${band.host.host}: ${span.kind}, ${took}`);
   }
   return { span: found?.span ?? null, text: texts.join(' · ') };

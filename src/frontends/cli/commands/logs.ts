@@ -5,7 +5,7 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { fetchEnded } from '../../../runner/ledger/finished-items.ts';
+import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import {
   isExpectedFailure,
@@ -241,7 +241,11 @@ const findLastCompletion = async (
   const query = { mentioning: [item], isWanted: (each: CompletionRecord) => each.item === item };
   let last: CompletionRecord | undefined;
   try {
-    for await (const found of fetchEnded(openCoordinationForReading(directory), shard, query)) {
+    for await (const found of fetchFinishedItems(
+      openCoordinationForReading(directory),
+      shard,
+      query,
+    )) {
       if (found.state !== null) return found.ending;
       if (found.ending.token >= (last?.token ?? 0)) last = found.ending;
     }

@@ -70,7 +70,7 @@ export const steer = async (
   const steerable = await openSteerable(dirs, {
     key,
     withinAnswerTimeout: (wait) => withinAnswerTimeout(parsed, wait),
-    say: (text) => void printNotice(printable(text)),
+    notify: (text) => void printNotice(printable(text)),
   });
   const { record, lines } = await request(steerable);
   noteStoredRequest();

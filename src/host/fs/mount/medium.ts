@@ -96,7 +96,7 @@ export class Medium {
     return isQuick ? 'none' : 'behind';
   }
 
-  pace(): PollingHints {
+  pollingHints(): PollingHints {
     const { isQuick, rereadMs } = this;
     const isAlone = this.#reach === null ? isQuick : this.#reach.elsewhere === 0;
     return {

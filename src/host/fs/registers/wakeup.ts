@@ -18,7 +18,7 @@ export interface DirectoryWakeupOptions {
   /** Returns true for this process's own files, whose changes should not end a wait. */
   readonly ignore?: (name: string) => boolean;
   /** The current polling parameters. By default, the watcher is assumed to see all writers. */
-  readonly pace?: () => PollingHints;
+  readonly pollingHints?: () => PollingHints;
 }
 
 /** The poll interval doubles after this many polls. */
@@ -44,7 +44,7 @@ interface Waiter {
 
 export class DirectoryWakeup implements Wakeup {
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #pace: () => PollingHints;
+  readonly #pollingHints: () => PollingHints;
   readonly #waiters = new Set<Waiter>();
   readonly #watcher: RegisterWatcher;
   /**
@@ -62,7 +62,7 @@ export class DirectoryWakeup implements Wakeup {
 
   constructor(options: DirectoryWakeupOptions) {
     this.#clock = options.clock;
-    this.#pace = options.pace ?? (() => ({ watcherSeesAll: true, pollMinMs: 0 }));
+    this.#pollingHints = options.pollingHints ?? (() => ({ watcherSeesAll: true, pollMinMs: 0 }));
     const { watched, ignore = () => false } = options;
     this.#watcher = new RegisterWatcher(watched, ignore, (isFollowed) =>
       this.#onChange(isFollowed),
@@ -75,7 +75,7 @@ export class DirectoryWakeup implements Wakeup {
   }
 
   async wait(untilMs: number, attempt: number): Promise<void> {
-    const { watcherSeesAll, pollMinMs } = this.#pace();
+    const { watcherSeesAll, pollMinMs } = this.#pollingHints();
     const pollMs = Math.max(pollIntervalMs(attempt, this.watching && watcherSeesAll), pollMinMs);
     await this.#sleep(Math.min(untilMs, this.#clock.now() + pollMs));
   }

@@ -138,7 +138,7 @@ export class Fuzzer {
     let hasFuzzed = false;
     let nextPauseMs = doublingPauses(BACKOFF_MS.least, BACKOFF_MS.most);
     for (let starts = 1; !this.#isStopped; starts++) {
-      const beganMs = clock.now();
+      const startedAtMs = clock.now();
       const end = await this.#run().catch((error: unknown) => {
         ignoreFailure(error);
         return { why: messageOf(error), hasFuzzed: false };
@@ -150,7 +150,7 @@ export class Fuzzer {
         const text = [`${FUZZER} cannot start: ${end.why}`, remedy ?? []].flat().join('; ');
         throw new FlockstepError('E_FUZZER', boundedText(text));
       }
-      if (clock.now() - beganMs >= BACKOFF_MS.most)
+      if (clock.now() - startedAtMs >= BACKOFF_MS.most)
         nextPauseMs = doublingPauses(BACKOFF_MS.least, BACKOFF_MS.most);
       const pauseMs = nextPauseMs();
       // Delay the warning, because the signal that killed the fuzzer may be about to stop the

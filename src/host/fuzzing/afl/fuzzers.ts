@@ -81,7 +81,7 @@ export class Fuzzers {
     const count = isUsable && !isPaused() && !isStopping() ? share : 0;
     while (seat !== null && this.#running.length < count)
       this.#running.push(this.#start(seat.number, this.#running.length));
-    await this.#keep(count);
+    await this.#shrinkTo(count);
   }
 
   async #takeSeat(view: HostsView): Promise<void> {
@@ -95,7 +95,7 @@ export class Fuzzers {
   }
 
   async #leaveSeat(): Promise<void> {
-    await this.#keep(0);
+    await this.#shrinkTo(0);
     const seat = this.#seat;
     this.#seat = null;
     // If this master took the seat from a lost master whose fuzzers may still be running, do not
@@ -114,7 +114,7 @@ export class Fuzzers {
     return new Fuzzer({ ...spec, watchdog: this.watchdog }, this.#context);
   }
 
-  async #keep(count: number): Promise<void> {
+  async #shrinkTo(count: number): Promise<void> {
     await Promise.all(this.#running.splice(count).map((fuzzer) => fuzzer.stop()));
   }
 

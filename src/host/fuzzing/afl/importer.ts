@@ -93,7 +93,7 @@ export class Importer {
   readonly #own: string;
   readonly #lists: { readonly crashes: string; readonly others: string };
   readonly #listings = new Map<string, QueueListing>();
-  readonly #folders = new Map<string, string[]>();
+  readonly #subdirectories = new Map<string, string[]>();
   readonly #waiting = new Map<string, Waiting>();
   readonly #unreadable = new Set<string>();
   #offered: Set<string> | null = null;
@@ -118,11 +118,15 @@ export class Importer {
     await this.#scan();
     this.#warnIfAlone();
     for (const kind of ['crashes', 'queue', 'hangs'] as const) {
-      const whole = await this.#whole(kind);
+      const stableKeys = await this.#findStableFiles(kind);
       // Offer only one batch of hangs per round, so that they do not delay other files.
-      const count = kind === 'hangs' ? Math.min(whole.length, FILES_AT_ONCE.hangs) : whole.length;
+      const count =
+        kind === 'hangs' ? Math.min(stableKeys.length, FILES_AT_ONCE.hangs) : stableKeys.length;
       for (let at = 0; at < count; at += FILES_AT_ONCE[kind])
-        if (!mayOffer() || !(await this.#offer(kind, whole.slice(at, at + FILES_AT_ONCE[kind]))))
+        if (
+          !mayOffer() ||
+          !(await this.#offer(kind, stableKeys.slice(at, at + FILES_AT_ONCE[kind])))
+        )
           return;
     }
   }
@@ -130,9 +134,9 @@ export class Importer {
   /** Imports the remaining crashes at shutdown, after this master's fuzzers have exited. */
   async offerLastCrashes(): Promise<void> {
     await this.#scan();
-    await this.#whole('crashes');
-    const whole = await this.#whole('crashes');
-    while (await this.#offer('crashes', whole.splice(0, FILES_AT_ONCE.crashes), true));
+    await this.#findStableFiles('crashes');
+    const stableKeys = await this.#findStableFiles('crashes');
+    while (await this.#offer('crashes', stableKeys.splice(0, FILES_AT_ONCE.crashes), true));
   }
 
   #warnIfAlone(): void {
@@ -140,7 +144,9 @@ export class Importer {
     this.#warnAtMs ??= clock.now() + FIRST_INSTANCE_MS;
     if (clock.now() < this.#warnAtMs) return;
     this.#warnAtMs = Infinity;
-    if (![...this.#folders.values()].some((subdirectories) => subdirectories.includes('queue')))
+    if (
+      ![...this.#subdirectories.values()].some((subdirectories) => subdirectories.includes('queue'))
+    )
       warn(`--afl-sync: no instance of afl-fuzz has appeared in ${this.#sync} so far`);
   }
 
@@ -155,22 +161,23 @@ export class Importer {
     const instances = new Set((await namesIn(this.#sync)).filter((name) => !name.startsWith('.')));
     for (const instance of instances) {
       if (instance === this.#own) continue;
-      const subdirectories = (await this.#ifChanged(instance))?.filter((name) =>
+      const subdirectories = (await this.#listIfChanged(instance))?.filter((name) =>
         SUBDIRECTORY_PATTERN.test(name),
       );
-      if (subdirectories !== undefined) this.#folders.set(instance, subdirectories);
-      for (const subdirectory of this.#folders.get(instance) ?? [])
-        await this.#scanFolder(instance, subdirectory, instances);
+      if (subdirectories !== undefined) this.#subdirectories.set(instance, subdirectories);
+      for (const subdirectory of this.#subdirectories.get(instance) ?? [])
+        await this.#scanSubdirectory(instance, subdirectory, instances);
     }
   }
 
-  async #scanFolder(
+  async #scanSubdirectory(
     instance: string,
     subdirectory: string,
     all: ReadonlySet<string>,
   ): Promise<void> {
     const kind = SUBDIRECTORY_PATTERN.exec(subdirectory)?.[0] as Kind;
-    for (const leaf of (await this.#ifChanged(`${instance}/${subdirectory}`))?.toSorted() ?? []) {
+    for (const leaf of (await this.#listIfChanged(`${instance}/${subdirectory}`))?.toSorted() ??
+      []) {
       // Skip queue entries that were synced from another instance, since the original is imported.
       // Crashes and hangs are always offered.
       const isCopy = leaf.includes(this.#own) || all.has(/,sync:([^,]+)/.exec(leaf)?.[1] ?? '');
@@ -185,7 +192,7 @@ export class Importer {
   /**
    * Lists a directory, or returns null if it is unchanged since the last listing or cannot be read.
    */
-  async #ifChanged(name: string): Promise<string[] | null> {
+  async #listIfChanged(name: string): Promise<string[] | null> {
     const path = `${this.#sync}/${name}`;
     const now = this.#context.clock.now();
     const last = this.#listings.get(name);
@@ -206,7 +213,7 @@ export class Importer {
   }
 
   /** The keys of the waiting files that have not changed since the last round. */
-  async #whole(kind: Kind): Promise<string[]> {
+  async #findStableFiles(kind: Kind): Promise<string[]> {
     const keys: string[] = [];
     for (const [key, file] of this.#waiting) {
       if (file.kind !== kind) continue;

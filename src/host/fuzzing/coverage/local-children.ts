@@ -102,7 +102,7 @@ export class LocalChildren implements ChildrenPort {
   readonly #originals = new Map<string, string>();
   readonly #workspaceOptions: WorkspaceOptions;
   readonly #builds: BuildWatch;
-  #made = 0;
+  #workspaceCount = 0;
   #isAborted = false;
 
   constructor(options: LocalChildrenOptions) {
@@ -216,7 +216,10 @@ export class LocalChildren implements ChildrenPort {
   }
 
   #newWorkspace(): Workspace {
-    return new Workspace(`${this.#scratch.path}/workspace-${++this.#made}`, this.#workspaceOptions);
+    return new Workspace(
+      `${this.#scratch.path}/workspace-${++this.#workspaceCount}`,
+      this.#workspaceOptions,
+    );
   }
 
   async remove(batch: string): Promise<void> {

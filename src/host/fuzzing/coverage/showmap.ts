@@ -309,8 +309,8 @@ export class Showmap {
    */
   async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     const { crashStatuses } = await harnessOf(this.#build);
-    const sound = files.filter(({ finding }) => finding === undefined);
-    if (crashStatuses.length === 0 || sound.length === 0) return null;
+    const withoutFindings = files.filter(({ finding }) => finding === undefined);
+    if (crashStatuses.length === 0 || withoutFindings.length === 0) return null;
     if (this.#isClosed) return failure('it was stopped');
     const current = this.#current();
     const { argv, hangMs } = this.#build;
@@ -331,13 +331,15 @@ export class Showmap {
     this.#child = child;
     const found: number[] = [];
     child.readLines((line) => found.push(Number(line)));
-    child.process.stdin?.end(sound.map(({ path }) => `${path}\n`).join(''));
+    child.process.stdin?.end(withoutFindings.map(({ path }) => `${path}\n`).join(''));
     await child.ended;
     this.#child = null;
     for (const [at, status] of found.entries())
       if (crashStatuses.includes(status))
-        Object.assign(sound[at] as MeasuredFile, { finding: { kind: 'crash' } });
-    return found.length === sound.length ? null : failure('not all exit statuses were read');
+        Object.assign(withoutFindings[at] as MeasuredFile, { finding: { kind: 'crash' } });
+    return found.length === withoutFindings.length
+      ? null
+      : failure('not all exit statuses were read');
   }
 
   /**
@@ -396,8 +398,8 @@ export class Showmap {
     this.#child = null;
     if (pipe.finish() === 'held') this.#closePipe();
     const messages = stripVTControlCharacters(Buffer.concat(chunks).toString());
-    const fault = showmapErrorOf(end, messages);
-    if (fault !== null) throw new Error(fault);
+    const problem = showmapErrorOf(end, messages);
+    if (problem !== null) throw new Error(problem);
     return messages;
   }
 

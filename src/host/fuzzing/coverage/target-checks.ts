@@ -37,7 +37,7 @@ export class TargetChecks {
   #batches = 0;
   #isUnstable = false;
   #isExtensionSettled: boolean;
-  readonly #said = new Set<string>();
+  readonly #warnedTopics = new Set<string>();
 
   constructor(warn: (text: string) => void, hasExtension: boolean) {
     this.#warn = warn;
@@ -45,8 +45,8 @@ export class TargetChecks {
   }
 
   #warnOnce(topic: string, text: string): void {
-    if (!this.#said.has(topic)) this.#warn(text);
-    this.#said.add(topic);
+    if (!this.#warnedTopics.has(topic)) this.#warn(text);
+    this.#warnedTopics.add(topic);
   }
 
   noteTooLarge(bytesMax: number): void {

@@ -114,7 +114,7 @@ export class Workspace {
     // Recreate the directory for each batch, because a cleaner of old temporary files may have
     // removed it.
     createPrivateDirectory(`${this.#directory}/inputs`);
-    const skipped = await this.#bring(sources, isKnown);
+    const skipped = await this.#fillInputs(sources, isKnown);
     const failure = this.#showmap && (await this.#run(this.#showmap));
     if (failure !== null) return failure;
     this.#isTidy = true;
@@ -141,7 +141,7 @@ export class Workspace {
    * Fills `inputs/`, skipping duplicates and known content. Returns the number of children or
    * imported files that were skipped.
    */
-  async #bring(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
+  async #fillInputs(sources: readonly Source[], isKnown: IsKnown): Promise<number> {
     const files = this.#files;
     const { bytesMax, checks } = this.#options;
     const options = { maxBytes: bytesMax };
@@ -224,8 +224,10 @@ export class Workspace {
       const measured = await this.#runAgain(showmap, numbers, extension);
       return 'failed' in measured ? null : numbers.map((number) => measured.get(number));
     };
-    const sound = this.#files.filter(({ finding, bytes }) => !finding && fitsBatch(bytes));
-    await checks?.check(sound, measureAgain);
+    const withoutFindings = this.#files.filter(
+      ({ finding, bytes }) => !finding && fitsBatch(bytes),
+    );
+    await checks?.check(withoutFindings, measureAgain);
     const hasEmpty = this.#files.some(({ bytes }) => bytes === 0);
     if (hasEmpty && coverage !== null && (await harnessOf(coverage)).isLibFuzzer)
       checks?.noteSkippedEmpty();

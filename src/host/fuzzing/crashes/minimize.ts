@@ -128,7 +128,7 @@ class Minimizer {
    * Retries a starting input until it reproduces the bug or runs without crashing, at most
    * `START_TRIES` times. Returns the outcomes that did not match the bug.
    */
-  async begin(input: Uint8Array): Promise<(CrashCause | null)[]> {
+  async reproduce(input: Uint8Array): Promise<(CrashCause | null)[]> {
     const others: (CrashCause | null)[] = [];
     while (others.length < START_TRIES && !others.includes(null) && !(await this.offer(input)))
       others.push(this.#seen);
@@ -157,7 +157,7 @@ class Minimizer {
     stop.addEventListener('abort', end);
     try {
       let runs: (CrashCause | null)[] = [];
-      for (const start of starts) if (this.best === null) runs = await this.begin(start);
+      for (const start of starts) if (this.best === null) runs = await this.reproduce(start);
       if (this.best === null) return { outcome: 'impossible', reason: reasonOf(runs) };
       const isMinimal = this.#options.hasTmin && (await this.#tryTmin(this.best));
       if (!isMinimal) await removeBlocks(this.best, (input) => this.offer(input), stop);

@@ -29,8 +29,8 @@ export class Processes {
    * adds the caller's own tag.
    */
   constructor(outerMark?: string) {
-    const kept = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
-    const own = markedEnvironment(kept, this.#mark);
+    const inherited = withoutVariables(withoutLauncher(exactEnvironment()), WITHHELD);
+    const own = markedEnvironment(inherited, this.#mark);
     this.#environment = outerMark === undefined ? own : markedEnvironment(own, outerMark);
   }
 

@@ -67,13 +67,13 @@ export const parseRustStack = (text: string): Stack =>
 /** Removes brackets of any kind, together with their content. */
 const outsideBrackets = (text: string): string => {
   let depth = 0;
-  let kept = '';
+  let outside = '';
   for (const letter of text) {
     if ('<([{'.includes(letter)) depth += 1;
     else if ('>)]}'.includes(letter)) depth = Math.max(0, depth - 1);
-    else if (depth === 0) kept += letter;
+    else if (depth === 0) outside += letter;
   }
-  return kept;
+  return outside;
 };
 
 const OPERATOR = /(?<=^|[ :])operator(?: ?(?:\(\)|\[\]|[-+*/%^&|~!=<>,]{1,3})| [\w:]+)/;

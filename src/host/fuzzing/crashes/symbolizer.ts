@@ -97,7 +97,7 @@ export class Symbolizer {
    * Runs the first working symbolizer, and returns its output for each offset. Returns null if none
    * works.
    */
-  async #ask(path: string, offsets: readonly string[]): Promise<string[] | null> {
+  async #runSymbolizer(path: string, offsets: readonly string[]): Promise<string[] | null> {
     for (const tool of (this.#tools ??= findSymbolizers())) {
       const style = LLVM.test(tool) ? ['--output-style=GNU'] : [];
       const words = [tool, ...style, '-a', '-f', '-i', '-C', '-e', path];
@@ -120,10 +120,10 @@ export class Symbolizer {
     const offsets = [...all].filter((offset) => !module.locations.has(offset));
     // Skip runtime libraries: only some hosts have their debug information, and it is slow to read.
     const isAsked = offsets.length > 0 && !isRuntimeModule(path);
-    const answers = isAsked ? await this.#ask(path, offsets) : null;
+    const answers = isAsked ? await this.#runSymbolizer(path, offsets) : null;
     // Do not cache the result after a tool failure, which may be transient.
-    const isLasting = !isAsked || answers !== null || this.#tools?.length === 0;
-    const locations = isLasting ? module.locations : new Map(module.locations);
+    const isCacheable = !isAsked || answers !== null || this.#tools?.length === 0;
+    const locations = isCacheable ? module.locations : new Map(module.locations);
     for (const [at, offset] of offsets.entries()) {
       const symbol = module.symbols?.nameAt(Number(offset)) ?? '';
       locations.set(offset, locationsIn(answers?.[at] ?? '', path, offset, symbol));

@@ -65,7 +65,7 @@ interface DirectoryState {
   polls: number;
   unchangedPolls: number;
   changedAtMs: number;
-  folders: readonly WalkDirectory[];
+  subdirectories: readonly WalkDirectory[];
   readonly seen: Set<string>;
   /** Files that were reported and then removed. */
   readonly removed: Set<string>;
@@ -153,13 +153,13 @@ export class InputCursor {
     );
     const found: SettledEntry[] = [];
     const visited = new Set<string>();
-    const folders: WalkDirectory[] = [{ name: '', path: this.root }];
-    for (let at = folders.pop(); at !== undefined; at = folders.pop()) {
+    const directories: WalkDirectory[] = [{ name: '', path: this.root }];
+    for (let at = directories.pop(); at !== undefined; at = directories.pop()) {
       const known = await this.tryVisit(at, share, found);
       if (known === null) continue;
       visited.add(at.name);
-      for (const subdirectory of known.folders)
-        if (this.admit(subdirectory.name)) folders.push(subdirectory);
+      for (const subdirectory of known.subdirectories)
+        if (this.admit(subdirectory.name)) directories.push(subdirectory);
       if (visited.size % DIRECTORIES_PER_TURN === 0) await yieldToEventLoop();
     }
     for (const name of this.known.keys()) if (!visited.has(name)) this.known.delete(name);
@@ -249,7 +249,7 @@ export class InputCursor {
     this.listings += 1;
     const entries = await entriesOf(at);
     known.names = entries.length;
-    known.folders = [];
+    known.subdirectories = [];
     if (at.name !== '' && isJobDirectory(at.path, entries)) {
       known.waiting.clear();
       this.jobDirectories.add(at.name);
@@ -257,14 +257,14 @@ export class InputCursor {
     }
     const names = new Set(entries.map(({ leaf }) => leaf));
     const isFuzzer = names.has('queue') && AFL_MARKS.some((mark) => names.has(mark));
-    const folders: WalkDirectory[] = [];
+    const directories: WalkDirectory[] = [];
     for (const { name, leaf, path, entry } of entries) {
       if (UNFINISHED.test(leaf)) {
         if (!isFuzzer && !leaf.startsWith('.')) this.unfinished ??= name;
         continue;
       }
       if (entry.isDirectory()) {
-        if (!isFuzzer || leaf === 'queue') folders.push({ name, path });
+        if (!isFuzzer || leaf === 'queue') directories.push({ name, path });
         continue;
       }
       if (isFuzzer || known.seen.has(leaf) || known.waiting.has(leaf)) continue;
@@ -276,7 +276,7 @@ export class InputCursor {
         unexamined(known.removed.delete(leaf) ? { ...file, isRewritten: true } : file),
       );
     }
-    known.folders = folders;
+    known.subdirectories = directories;
   }
 
   private async settle(
@@ -314,7 +314,7 @@ const fresh = (): Omit<DirectoryState, 'identity'> => ({
   polls: 0,
   unchangedPolls: 0,
   changedAtMs: 0,
-  folders: [],
+  subdirectories: [],
   seen: new Set(),
   removed: new Set(),
   waiting: new Map(),

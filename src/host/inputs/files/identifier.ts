@@ -260,7 +260,7 @@ export class ContentIdentifier {
     const options =
       status.bytes < SLOW_READ_BYTES
         ? {}
-        : { signal: this.signal, onRead: this.progress.begin(file.name, status.bytes) };
+        : { signal: this.signal, onRead: this.progress.startFile(file.name, status.bytes) };
     const found = await (copy?.(options) ??
       hashFile(file.path, { ...options, maxBytes: this.options.bytesMax, follow: true }));
     return found.kind === 'content' && found.bytes === status.bytes ? { ...found, ...time } : found;

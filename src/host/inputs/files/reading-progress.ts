@@ -20,7 +20,7 @@ export class ReadingProgress {
   }
 
   /** Returns the function to call with the size of each chunk of this file. */
-  begin(name: string, fileBytes: number): (chunkBytes: number) => void {
+  startFile(name: string, fileBytes: number): (chunkBytes: number) => void {
     let lastMs = this.now();
     let readBytes = 0;
     return (chunkBytes) => {

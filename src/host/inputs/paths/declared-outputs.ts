@@ -64,19 +64,19 @@ export class DeclaredOutputs {
   private readonly wordsOf: FileWords;
   private readonly expand: ReturnType<typeof commandExpander>;
   /** The paths that are protected from `--clean` for all items. Null without that option. */
-  private readonly kept: Protected | null;
+  private readonly protection: Protected | null;
 
-  constructor(line: CommandSource, kept: Protected | null) {
+  constructor(line: CommandSource, protection: Protected | null) {
     const here = process.cwd();
     const { namesFile } = this.values;
     this.pathsOf = declaredPathsOf(line, here);
     this.wordsOf = fileWordsOf(line, { environment: { ...exactEnvironment() }, here }, namesFile);
     this.expand = commandExpander(line, namesFile);
-    this.kept = kept;
+    this.protection = protection;
   }
 
   get cleans(): boolean {
-    return this.kept !== null;
+    return this.protection !== null;
   }
 
   /** Returns what `prepare` would do, without modifying anything. */
@@ -146,7 +146,7 @@ export class DeclaredOutputs {
     const paths = this.pathsOf(item);
     const invalidReason = paths.find(({ refusal }) => refusal !== undefined)?.refusal;
     if (invalidReason !== undefined) return { refusal: invalidReason };
-    const { cleans, kept } = this;
+    const { cleans, protection } = this;
     const own = paths.filter(({ kind }) => kind === 'own');
     const outputs = new Map<string, OldOutput>();
     let notice: string | undefined;
@@ -166,9 +166,13 @@ export class DeclaredOutputs {
       const wasAttempted = conflict?.wasAttempted === true;
       const old = await examineOutput(tree, records, { cleans, wasAttempted });
       outputs.set(resolve(path), old);
-      if (kept === null || !exists) continue;
+      if (protection === null || !exists) continue;
       const named = (await this.values.lookUp(() => this.wordsOf(item))) ?? [];
-      const refusal = await findCleanConflict({ ...declared, ...old }, { paths, named }, kept);
+      const refusal = await findCleanConflict(
+        { ...declared, ...old },
+        { paths, named },
+        protection,
+      );
       if (refusal !== null) return { refusal };
     }
     return { paths, outputs: [...outputs.values()], notice };

@@ -38,12 +38,12 @@ const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
     .slice(0, PATHS_MAX)
     .filter(({ name, place = '' }) => (characters += name.length + place.length) <= CHARACTERS_MAX);
   if (fitting.length === paths.length) return paths;
-  const kept = fitting.slice(0, -1);
-  const cut = paths[kept.length]?.name ?? '';
+  const retained = fitting.slice(0, -1);
+  const cut = paths[retained.length]?.name ?? '';
   return [
     // Also drop the ancestors of the first omitted path: without entries for all their files, those
     // directories would appear to have changed.
-    ...kept.filter(({ name }) => !cut.startsWith(`${name}/`)),
+    ...retained.filter(({ name }) => !cut.startsWith(`${name}/`)),
     { name: dirname(cut), directory: { unlisted: true } },
   ];
 };
@@ -79,8 +79,8 @@ export const realDependencies = (
   const recorder = new PathRecorder();
   const paths = new PathValues();
   const wordsOf = fileWords(paths.namesFile);
-  let made: ProgramFileWatch | undefined;
-  const watch = (): ProgramFileWatch => (made ??= new ProgramFileWatch(findPrograms()));
+  let programWatch: ProgramFileWatch | undefined;
+  const watch = (): ProgramFileWatch => (programWatch ??= new ProgramFileWatch(findPrograms()));
   const beginFiles: DependenciesPort['beginFiles'] = async (item, edited = []) => {
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     const named = await paths.lookUp(() => wordsOf({ ...item, isDirectory }));
@@ -107,15 +107,15 @@ export const realDependencies = (
   return {
     look: () => {
       recorder.expire();
-      return watch().look();
+      return watch().poll();
     },
     beginCommand: async () => {
-      const begun = watch();
-      await begun.looked;
-      const { versions } = begun;
-      return async () => [...(await begun.since(versions)), ...constants];
+      const initialWatch = watch();
+      await initialWatch.lastPoll;
+      const { versions } = initialWatch;
+      return async () => [...(await initialWatch.since(versions)), ...constants];
     },
-    forget: () => (made = undefined),
+    forget: () => (programWatch = undefined),
     beginFiles,
     compare: () => new PathComparison().port,
     findPaths: async (items) => findPaths(items, wordsOf, await findPrograms()),

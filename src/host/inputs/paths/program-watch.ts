@@ -60,7 +60,7 @@ export class ProgramFileWatch {
   /** The versions as of the last poll. The array is replaced, never modified. */
   versions: readonly ProgramVersion[] = [];
   /** Resolves when the most recently requested poll has finished. */
-  looked: Promise<void>;
+  lastPoll: Promise<void>;
   private readonly files: Promise<ReadonlyMap<string, string>>;
   private readonly polls = new Batcher(() => this.update());
 
@@ -70,15 +70,15 @@ export class ProgramFileWatch {
    */
   constructor(files: Promise<ReadonlyMap<string, string>>) {
     this.files = files;
-    this.looked = this.look();
+    this.lastPoll = this.poll();
   }
 
   /**
    * Checks the programs for changes. Resolves once a poll that started after this call has
    * finished.
    */
-  look(): Promise<void> {
-    return (this.looked = this.polls.add(''));
+  poll(): Promise<void> {
+    return (this.lastPoll = this.polls.add(''));
   }
 
   private async update(): Promise<void> {

@@ -145,9 +145,9 @@ const usualOf = (lengths: readonly number[]): { length: number; share: number } 
 };
 
 const detectSeparator = (text: string): string => {
-  const begin = text.slice(0, HEAD_CHARACTERS).replaceAll(LINE_END, '\n');
-  const cut = text.length > HEAD_CHARACTERS ? begin.lastIndexOf('\n') : -1;
-  const head = cut < 0 ? begin : begin.slice(0, cut);
+  const prefix = text.slice(0, HEAD_CHARACTERS).replaceAll(LINE_END, '\n');
+  const cut = text.length > HEAD_CHARACTERS ? prefix.lastIndexOf('\n') : -1;
+  const head = cut < 0 ? prefix : prefix.slice(0, cut);
   const body = head.replace(LEADING_COMMENTS, '');
   let best = { separator: NO_SEPARATOR, share: 0 };
   for (const separator of SEPARATORS) {

@@ -301,13 +301,13 @@ const parseTable = async (
   }
   if (sheet !== undefined) refuseUsage('it is not an .xlsx file, so --sheet does not apply');
   if (skipsHiddenRows) refuseUsage('it is not an .xlsx file, so --skip-hidden-rows does not apply');
-  const begin = content.trimStart();
-  if (begin.includes('\0')) refuse(1, BINARY_TABLE);
-  if (/^\[\s*[[{\]]/.test(begin))
+  const trimmed = content.trimStart();
+  if (trimmed.includes('\0')) refuse(1, BINARY_TABLE);
+  if (/^\[\s*[[{\]]/.test(trimmed))
     refuse(1, 'JSON arrays are not supported; write one object per line');
   // Also treat the file as JSON Lines if only its second line is an object. The malformed first
   // line is then reported, instead of being read as a CSV header.
-  const isJson = begin.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(begin);
+  const isJson = trimmed.startsWith('{') || /^.*(?:\r\n?|\n)\{ *"/.test(trimmed);
   if (!isJson)
     return inSection(roughRows(content), (range) =>
       buildSeparatedTable(splitRows(content, range, header !== 'none'), options, command),

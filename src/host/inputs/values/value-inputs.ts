@@ -265,7 +265,8 @@ export class Values {
     this.hasRemarked = true;
     const areNew = known?.areNew ?? (share.known?.count ?? 0) === 0;
     const read = variablesReadBy(this.options.command);
-    const readsTaken = this.taken(loaded.columns.filter((name) => read.includes(name))).length > 0;
+    const readsTaken =
+      this.variableConflictNotices(loaded.columns.filter((name) => read.includes(name))).length > 0;
     if (areNew || readsTaken || loaded.remarks.length > 0) this.describe(loaded);
     for (const text of loaded.remarks) this.options.remark(text);
     this.options.onColumns?.(loaded, areNew);
@@ -274,7 +275,8 @@ export class Values {
 
   private describe({ description, columns }: LoadedValues): void {
     this.hasDescribed = true;
-    for (const text of [...description, ...this.taken(columns)]) this.options.remark(text);
+    for (const text of [...description, ...this.variableConflictNotices(columns)])
+      this.options.remark(text);
   }
 
   /** The source files that are read directly, rather than from a stored copy. */
@@ -338,10 +340,12 @@ export class Values {
    * A notice about the columns that do not become environment variables, because their names are in
    * use.
    */
-  private taken(columns: readonly string[]): string[] {
+  private variableConflictNotices(columns: readonly string[]): string[] {
     const inherited = new Set(Object.keys(process.env));
-    const taken = columns.filter((name) => isTakenVariable(name, inherited));
-    if (taken.length === 0) return [];
-    return [`no variables are set for ${taken.join(', ')}: these names are already in use`];
+    const variableConflictNotices = columns.filter((name) => isTakenVariable(name, inherited));
+    if (variableConflictNotices.length === 0) return [];
+    return [
+      `no variables are set for ${variableConflictNotices.join(', ')}: these names are already in use`,
+    ];
   }
 }

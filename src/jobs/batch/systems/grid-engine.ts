@@ -137,14 +137,16 @@ const submitCommand = (
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
-  const kept = groupOptions(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const applicable = groupOptions(options).filter(
+    ([each]) => !(isReplacement && FIRST_START.test(each)),
+  );
   const awaited = [
-    ...kept.flatMap(([each, list = '']) => (each === '-hold_jid' ? [list] : [])),
+    ...applicable.flatMap(([each, list = '']) => (each === '-hold_jid' ? [list] : [])),
     ...after,
   ];
   return [
     'qsub',
-    ...kept.filter(([each]) => each !== '-hold_jid').flat(),
+    ...applicable.filter(([each]) => each !== '-hold_jid').flat(),
     ...(awaited.length === 0 ? [] : ['-hold_jid', awaited.join(',')]),
     ...['-terse', '-N', nativeName(name), script, ticket],
   ];

@@ -144,16 +144,18 @@ export const lsfSubmitCommand = (
   script: string,
   { ticket, isReplacement = false, after = [] }: BatchSubmitOptions,
 ): string[] => {
-  const kept = groupOptions(options).filter(([each]) => !(isReplacement && FIRST_START.test(each)));
+  const applicable = groupOptions(options).filter(
+    ([each]) => !(isReplacement && FIRST_START.test(each)),
+  );
   const conditions = [
-    ...kept.flatMap(([each, text]) => (each === '-w' ? [`(${text})`] : [])),
+    ...applicable.flatMap(([each, text]) => (each === '-w' ? [`(${text})`] : [])),
     ...after.map((id) => `ended(${id})`),
   ];
   return [
     'bsub',
     ...['-J', name],
     ...(conditions.length === 0 ? [] : ['-w', conditions.join(' && ')]),
-    ...kept.filter(([each]) => each !== '-w').flat(),
+    ...applicable.filter(([each]) => each !== '-w').flat(),
     ...commandOf(['/bin/bash', script, identity, ticket]),
   ];
 };

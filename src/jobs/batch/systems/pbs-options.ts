@@ -40,7 +40,7 @@ const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=
 const FIRST_START = /^(-[ah]|-Wdepend=)/;
 
 /** Splits the text into one word per option. A list is expanded into one option per element. */
-const optionsIn = (text: string): string[] => {
+const parseQsubOptions = (text: string): string[] => {
   const words = wordsIn(text);
   const options: string[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
@@ -92,7 +92,7 @@ const distinct = (options: readonly string[]): string[] => {
 
 export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   const { timeMs, partition = '', account, gpus, cpus = gpus } = request;
-  const more = request.more.flatMap(optionsIn);
+  const more = request.more.flatMap(parseQsubOptions);
   for (const option of more.filter((each) => REFUSED.test(each)))
     refuseOption(
       `${option} is not supported: submit creates one batch job under your user for each of --nodes, and returns`,

@@ -168,7 +168,7 @@ const cancelOn = async (
 };
 
 /** Runs squeue for the user's batch jobs, and returns each output line with its cluster. */
-const rowsOf = async (
+const runSqueue = async (
   jobs: BatchJobs,
   words: readonly string[],
 ): Promise<{ line: string; cluster: string | undefined }[]> => {
@@ -248,8 +248,8 @@ const checkVisible = async (
 };
 
 const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
-  const rows = await rowsOf(jobs, [`--name=${jobs.name}`, '--format=%A|%T|%P|%S|%r']);
-  const outlooks = new Map<string, PendingDiagnosis>();
+  const rows = await runSqueue(jobs, [`--name=${jobs.name}`, '--format=%A|%T|%P|%S|%r']);
+  const diagnoses = new Map<string, PendingDiagnosis>();
   const found: BatchJob[] = [];
   for (const { line, cluster } of rows) {
     const [number = '', word = '', partitions = '', start = '', ...rest] = line.split('|');
@@ -259,10 +259,10 @@ const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
     const reason = state === 'waiting' ? sanitizeQueueReason(rest.join('|')) : whileRunning;
     const startsAt = state === 'waiting' && /^[0-9T:-]{19}$/.test(start) ? start : '';
     const key = [cluster, partitions, reason].join('|');
-    const outlook =
-      outlooks.get(key) ?? (await diagnosePendingJob({ reason, partitions, cluster, number }));
-    outlooks.set(key, outlook);
-    found.push({ id: idOf(jobs, { number, cluster }), state, reason, ...outlook, startsAt });
+    const diagnosis =
+      diagnoses.get(key) ?? (await diagnosePendingJob({ reason, partitions, cluster, number }));
+    diagnoses.set(key, diagnosis);
+    found.push({ id: idOf(jobs, { number, cluster }), state, reason, ...diagnosis, startsAt });
   }
   const answered = new Set(rows.flatMap(({ cluster }) => cluster ?? []));
   if (found.length === 0)
@@ -271,7 +271,7 @@ const queue = async (jobs: BatchJobs): Promise<BatchJob[]> => {
 };
 
 const queueOfUser: BatchSystem['queueOfUser'] = async (jobs) =>
-  (await rowsOf(jobs, ['--format=%A %j'])).flatMap(({ line, cluster }) => {
+  (await runSqueue(jobs, ['--format=%A %j'])).flatMap(({ line, cluster }) => {
     const [, number, name = ''] = /^([0-9]+) (.*)$/.exec(line) ?? [];
     return number === undefined ? [] : [{ id: idOf(jobs, { number, cluster }), name }];
   });
@@ -281,7 +281,7 @@ const ownId = (jobs: BatchJobs): string | undefined => {
   return number && idOf(jobs, { number, cluster: cluster?.toLowerCase() });
 };
 
-const tailOf = async (path: string): Promise<string> => {
+const readTail = async (path: string): Promise<string> => {
   const file = await open(path);
   try {
     const position = Math.max(0, (await file.stat()).size - TAIL_BYTES);
@@ -299,7 +299,7 @@ const tailOf = async (path: string): Promise<string> => {
 const logsOutOfMemory = async (options: readonly string[], number: string): Promise<boolean> => {
   const pattern = options.findLast((word) => word.startsWith(OUTPUT))?.slice(OUTPUT.length) ?? '';
   const path = pattern.replaceAll(/%[%j]/g, (found) => (found === '%j' ? number : '%'));
-  return pattern.includes('%j') && OUT_OF_MEMORY.test(await tailOf(path).catch(onFailure('')));
+  return pattern.includes('%j') && OUT_OF_MEMORY.test(await readTail(path).catch(onFailure('')));
 };
 
 export const slurm: BatchSystem<'Slurm'> = {

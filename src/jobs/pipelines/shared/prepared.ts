@@ -32,7 +32,7 @@ interface Prepared {
   readonly path: string;
   readonly edited?: readonly string[] | undefined;
   /** Checks the files. Resolves to a failure reason, or to null if they are unchanged. */
-  readonly look: () => Promise<string | null>;
+  readonly check: () => Promise<string | null>;
 }
 
 interface Run extends StepStorage {
@@ -88,14 +88,14 @@ export class PreparedShared {
     await this.lastCheck;
     await sleep(Math.max(0, this.checkDueAtMs - performance.now()));
     this.nextCheck = null;
-    const look = this.look(all);
-    this.lastCheck = look.catch(handledElsewhere);
-    return look;
+    const check = this.check(all);
+    this.lastCheck = check.catch(handledElsewhere);
+    return check;
   }
 
-  private async look(all: readonly Prepared[]): Promise<string | null> {
+  private async check(all: readonly Prepared[]): Promise<string | null> {
     const startedMs = performance.now();
-    for (const each of all) this.damage ??= await each.look();
+    for (const each of all) this.damage ??= await each.check();
     const nowMs = performance.now();
     this.checkDueAtMs =
       nowMs + Math.max(CHECK_INTERVAL_MS_MIN, PAUSE_PER_CHECK * (nowMs - startedMs));
@@ -115,7 +115,7 @@ export class PreparedShared {
       if (list === undefined) throw new Refusal(`this run has no {${name}}`);
       all.push(await (job === null ? this.ofPath(shared, list) : this.ofJob(name, job, list)));
     }
-    await this.look(all);
+    await this.check(all);
     return all;
   }
 
@@ -126,7 +126,7 @@ export class PreparedShared {
       )),
     ];
     let checks = 0;
-    const look = async (): Promise<string | null> => {
+    const check = async (): Promise<string | null> => {
       // The second check runs just after the first command, so use it to detect programs that add
       // files, such as an index.
       const added = (checks += 1) === 2 ? await firstAdded(path, files) : null;
@@ -140,20 +140,20 @@ export class PreparedShared {
       const file = escapeRawBytes(join(given, changed));
       return `${file} (${withText(name)}) has changed since the run began; run the line again with --rerun changed`;
     };
-    return { name, path, look };
+    return { name, path, check: check };
   }
 
   private async ofJob(name: string, job: EarlierJob, list: string): Promise<Prepared> {
     const path = join(this.root, name);
     const directories = new InputDirectories({ from: [job] }, this.run, this.run.warn);
-    const made = await directories.make(
+    const made = await directories.create(
       path,
       [{ epoch: this.run.epoch, list }],
       () => this.isClosed,
     );
     if ('refusal' in made) throw new Refusal(withoutNotRun(made.refusal));
     const files = await listFiles(path);
-    const look = async (): Promise<string | null> => {
+    const check = async (): Promise<string | null> => {
       const changed = await firstChanged(path, files);
       if (changed === null) return made.findCutRead();
       const file = `{${name}}/${escapeRawBytes(changed)}`;
@@ -161,6 +161,6 @@ export class PreparedShared {
         (await made.findDamage()) ?? `${file} was changed, but all items share it; work on a copy`
       );
     };
-    return { name, path, look, edited: made.edited };
+    return { name, path, check: check, edited: made.edited };
   }
 }

@@ -41,7 +41,7 @@ interface End {
 }
 
 /** Reads only the end of the file. Null if it cannot be opened. */
-const endOf = (path: string, bytesMax: number): End | null => {
+const readFileEnd = (path: string, bytesMax: number): End | null => {
   const descriptor = unlessFailing(() => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW));
   if (descriptor === null) return null;
   try {
@@ -97,7 +97,7 @@ export class LastLines {
   private kept: Map<string, RetainedLine> | undefined;
 
   private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
-    const end = endOf(join(this.root, outputLayout.file(sha256)), bytesMax);
+    const end = readFileEnd(join(this.root, outputLayout.file(sha256)), bytesMax);
     this.hasMissedFile ||= end === null;
     return end ?? { bytes: new Uint8Array(), isAll: true };
   };
@@ -111,7 +111,7 @@ export class LastLines {
   of(result: Result): string {
     const { file, sha256 } = summaryStreamOf(result);
     if (!this.readsFiles || file === undefined) return lastLineOfResult(result);
-    if (!this.isWhole(result, file)) return this.keptOf(result)[0];
+    if (!this.isWhole(result, file)) return this.retainedLineOf(result)[0];
     return lastLineIn(this.readEnd(file.sha256, TAIL_BYTES), file.sha256 === sha256);
   }
 
@@ -137,7 +137,7 @@ export class LastLines {
    * Returns the last line to preserve before `gc` frees the file that holds a long stdout.
    * Undefined if there is no such file.
    */
-  toKeep(result: Result): RetainedLine | undefined {
+  lineToRetain(result: Result): RetainedLine | undefined {
     const { file } = result.stdout;
     if (file === undefined || !this.isWhole(result, file)) return undefined;
     const uncut = this.uncutOf(result);
@@ -147,7 +147,7 @@ export class LastLines {
   private uncutOf(result: Result): string | null {
     const { file } = result.stdout;
     const isGone = file !== undefined && !this.isWhole(result, file);
-    return isGone ? this.keptOf(result)[1] : wholeLastLine(this.readEnd, result);
+    return isGone ? this.retainedLineOf(result)[1] : wholeLastLine(this.readEnd, result);
   }
 
   private isWhole(result: Result, file: ContentName): boolean {
@@ -156,7 +156,7 @@ export class LastLines {
     return true;
   }
 
-  private keptOf(result: Result): RetainedLine {
+  private retainedLineOf(result: Result): RetainedLine {
     const kept = (this.kept ??= readRetainedLines(openForReading(this.root))).get(
       attemptKey(result),
     );

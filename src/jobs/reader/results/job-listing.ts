@@ -36,7 +36,7 @@ import { endedResult, buildResultRow, ResultRows } from './rows.ts';
 import { outlineOf, readStoredListing, storeListing } from './stored-listing.ts';
 import { MENTIONS_MAX } from '../../../runner/ledger/finished-items.ts';
 import { hasRetained } from '../../../runner/ledger/rules/retained.ts';
-import { AWAITS_RERUN, RERUN_FAILED, retainedEndings, type RetainedState } from './retained.ts';
+import { AWAITS_RERUN, RERUN_FAILED, readRetainedItems, type RetainedState } from './retained.ts';
 import { ignoreFailure, onFailure } from '../../../base/errors/expected-failures.ts';
 import { batchesOf } from '../../../base/records/collections.ts';
 import { pacer } from '../../../base/async/pacer.ts';
@@ -168,15 +168,15 @@ class Reading {
     changes: Iterable<ItemChange>,
     areAll: boolean,
   ): Promise<void> {
-    const pace = pacer(this.#job.ports.clock);
+    const yieldPeriodically = pacer(this.#job.ports.clock);
     this.rows.records.expireTables();
     for (const batch of batchesOf(changes, ROWS_PER_BATCH)) {
       const ended = batch
         .filter((change) => change.kind === 'ended')
         .filter(({ item, state }) => !this.#isListedAsRetained(item, state));
       if (this.#options.mentioning === undefined) await this.rows.prefetch(ended);
-      for (const each of ended) this.#addEnding(shard, each, areAll);
-      await pace();
+      for (const each of ended) this.#addFinished(shard, each, areAll);
+      await yieldPeriodically();
     }
   }
 
@@ -193,11 +193,11 @@ class Reading {
     this.hasRetained = true;
     if (!listsRetained(this.#options) && this.#options.alsoRetained === undefined) return;
     await prefetchTransactions(this.#job.directory, shard);
-    for (const batch of batchesOf(retainedEndings(this.#job.directory, shard), ROWS_PER_BATCH)) {
+    for (const batch of batchesOf(readRetainedItems(this.#job.directory, shard), ROWS_PER_BATCH)) {
       const listed = batch.filter(({ item }) => this.#listsRetained(item));
       if (this.#options.mentioning === undefined) await this.rows.prefetch(listed);
       for (const ended of listed)
-        this.#addEnding(
+        this.#addFinished(
           shard,
           ended,
           false,
@@ -207,7 +207,7 @@ class Reading {
     trimCache(shard);
   }
 
-  #addEnding(
+  #addFinished(
     shard: ShardState,
     ended: EndedItem,
     isOneOfAll: boolean,

@@ -34,7 +34,11 @@ const readOutput = async (options: ListOptions): Promise<ResultListing> => {
   const output = openForReading(options.output);
   const lastLines = new LastLines(options.output, options.lastLines, options.fields);
   const listed = new Map<string, ShortKeys>();
-  await listStore(output.root, (folder, names) => listed.set(folder, storedNames(names)), false);
+  await listStore(
+    output.root,
+    (subdirectory, names) => listed.set(subdirectory, storedNames(names)),
+    false,
+  );
   const losses = new Losses(options.output, listed);
   const retired = readRetired(output);
   const [superseded, earlier] = [new Set(retired?.superseded), new Set(retired?.earlier)];

@@ -33,7 +33,7 @@ export type RetainedState = (typeof RETAINED_STATES)[number];
 export const retainedStateOf = (row: ItemResult): RetainedState | undefined =>
   RETAINED_STATES.find(({ stateReason }) => stateReason === row.stateReason);
 
-export function* retainedEndings(
+export function* readRetainedItems(
   directory: SharedDirectory,
   shard: ShardState,
 ): Generator<EndedItem> {

@@ -181,8 +181,8 @@ export class ResultRows {
     const row = endedResult(ended);
     const lastLine = path === null ? row.lastLine : this.#lastLineOf(ended, source);
     const fields = path === null ? [] : this.#fieldsOf(ended, source);
-    const lacksEnding = ended.status === 'done' && ended.ending === undefined;
-    if (lacksEnding || this.#lastLines.hasMissedFile) this.omitted.add('record');
+    const lacksCompletion = ended.status === 'done' && ended.ending === undefined;
+    if (lacksCompletion || this.#lastLines.hasMissedFile) this.omitted.add('record');
     Object.assign(row, { lastLine, path });
     return this.#options.fields === true ? { fields, ...row } : row;
   }

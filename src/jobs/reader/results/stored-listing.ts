@@ -57,7 +57,7 @@ interface Contents extends Pick<ListingParts, 'marks'> {
 }
 
 /** Describes either the contents of a cached listing or a reader's requirements. */
-export interface ListingScope extends Pick<StoredListing, 'fields' | 'unfinished'> {
+export interface CachedListingScope extends Pick<StoredListing, 'fields' | 'unfinished'> {
   readonly roots: Sources['roots'];
   readonly outline: string;
   readonly output: string;
@@ -96,7 +96,10 @@ const namesDigest = (output: string): string => {
   return digest.digest('hex');
 };
 
-const basisOf = ({ roots, outline, output }: ListingScope, { items }: LedgerDigests): string =>
+const basisOf = (
+  { roots, outline, output }: CachedListingScope,
+  { items }: LedgerDigests,
+): string =>
   contentDigest(
     Buffer.from(JSON.stringify([ENCODING, items, roots, outline, namesDigest(output)])),
   );
@@ -178,7 +181,7 @@ const readBody = (
 /** Null unless there is a cached listing that is intact, up to date and covers `needed`. */
 export const readStoredListing = async (
   job: JobReader,
-  needed: ListingScope,
+  needed: CachedListingScope,
 ): Promise<ResultListing | null> => {
   const { directory, view } = job;
   const path = layout.listing(view.epoch);
@@ -208,7 +211,8 @@ export const readStoredListing = async (
   });
 };
 
-type Basis = ListingScope & Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
+type Basis = CachedListingScope &
+  Pick<StoredListing, 'shards'> & { readonly digests: LedgerDigests };
 
 /**
  * Replaces the file, writing one group of buffers at a time. Concatenating them all would double

@@ -409,13 +409,13 @@ export const findOutdatedCalls = async (
   output: string | null,
   states: readonly ShardState[],
 ): Promise<RerunDecisions> => {
-  const verdicts = new Map<string, RerunDecision>();
-  if (output === null || !hasCalls(output)) return verdicts;
+  const decisions = new Map<string, RerunDecision>();
+  if (output === null || !hasCalls(output)) return decisions;
   const files = new PythonFiles(output, () => states);
   const evaluate = async ({ item, token, fields }: DoneCall): Promise<void> => {
     const differences = await files.differences(fields, true);
     const edited = [...differences.inputs, ...files.changedOutputs(item, differences)];
-    if (edited.length > 0) verdicts.set(item, { token, edited });
+    if (edited.length > 0) decisions.set(item, { token, edited });
   };
   const batch: DoneCall[] = [];
   for (const call of files.endedCalls())
@@ -424,5 +424,5 @@ export const findOutdatedCalls = async (
       await yieldIfDue();
     }
   await forEachConcurrently(batch, CALLS_AT_ONCE, evaluate);
-  return verdicts;
+  return decisions;
 };

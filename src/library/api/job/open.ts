@@ -119,7 +119,7 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     checkOwner(dirs);
     const withinAnswerTimeout = waitingFor(answerTimeoutMs, signal);
     const { record, lines } = await request(
-      await openSteerable(dirs, { key, withinAnswerTimeout, say: notify }),
+      await openSteerable(dirs, { key, withinAnswerTimeout, notify: notify }),
     );
     requests += 1;
     for (const line of lines) notify(line);

@@ -88,7 +88,7 @@ export class StatusFollower {
   }
 
   /** Resets the backoff, so that the batch system is queried again at the next check. */
-  askAgain(): void {
+  resetQueryBackoff(): void {
     this.situation = '';
   }
 

@@ -16,7 +16,7 @@ import { ADOPTED } from '../../../base/records/items/item.ts';
 import { compareNames } from '../../../base/strings/name-order.ts';
 import { fewNames, plural, printable } from '../../../base/strings/words.ts';
 import { readStoredLine } from '../../../jobs/reader/stored-line.ts';
-import { fetchEnded } from '../../../runner/ledger/finished-items.ts';
+import { fetchFinishedItems } from '../../../runner/ledger/finished-items.ts';
 import { hasResult, isSelected } from '../../../runner/ledger/rules/selection.ts';
 import { jobCause } from '../../../display/text/allocations.ts';
 import { readsPipe } from './command-line.ts';
@@ -35,7 +35,7 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   const names = new Map<string, string>();
   const query = { mentioning: [ADOPTED], onDamage: (): void => undefined };
   for (const shard of (await job.ledger()).states)
-    for await (const { ending, state } of fetchEnded(job.directory, shard, query))
+    for await (const { ending, state } of fetchFinishedItems(job.directory, shard, query))
       if (
         ending.result.cause === ADOPTED &&
         state &&

@@ -264,7 +264,7 @@ export const waitForJob = async (
     if (outcome !== null && (outcome.isFinal || hasHeld)) return outcome;
     if (outcome !== null) unconfirmed ??= { sinceMs: nowMs, submission };
     if (!needsCheck) onStatus?.(status);
-    else follower.askAgain();
+    else follower.resetQueryBackoff();
     await clock.sleep(needsCheck ? CONFIRM_MS : POLL_MS, signal);
   }
 };

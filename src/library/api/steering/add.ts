@@ -105,7 +105,7 @@ const checkFilesWithValues = async (
  * come from the active `submit` command or, if there is none, from the last run.
  */
 const storeInputs = async (
-  { ports, directory, job, say }: Steerable,
+  { ports, directory, job, notify }: Steerable,
   { epoch, selector }: TargetJob,
   { items }: InputsToAdd,
   retryFailed: boolean,
@@ -119,7 +119,7 @@ const storeInputs = async (
   const why = validateItemNeeds(needs, items) ?? (await whyTooLarge(directory, needs, items));
   if (why !== null) refuseUsage(`nothing was added: ${why}`);
   const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
-  if (doubted !== undefined) say(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
+  if (doubted !== undefined) notify(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
   const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
   return storeAdd(ports, epoch, items, { retryFailed, nextSelection, applied: selector?.applied });
 };
@@ -159,7 +159,7 @@ export const addItems = async (
   const target = await targetOf(steerable, stored);
   if (host !== null && target.command.includes(RESIDENT_MARK))
     refuseUsage('the items of this job are Python calls: add them in its script');
-  const inputs = host === null ? null : await findInputs(target, host, steerable.say);
+  const inputs = host === null ? null : await findInputs(target, host, steerable.notify);
   if (inputs !== null) await checkFilesWithValues(steerable, inputs);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);
   const recount = await prepareCountCorrection(

@@ -36,7 +36,7 @@ export interface SteeringClient {
    */
   readonly withinAnswerTimeout: <T>(wait: (signal: AbortSignal) => Promise<T>) => Promise<T>;
   /** Called with a one-line message for each warning and each rejected input. */
-  readonly say: (text: string) => void;
+  readonly notify: (text: string) => void;
 }
 
 /** An opened job to which this user may send requests. */

@@ -28,13 +28,13 @@ export const doubtsIn = (
   ...all: readonly RerunDecisions[]
 ): Doubts => {
   const current = all
-    .flatMap((verdicts) => [...verdicts])
+    .flatMap((decisions) => [...decisions])
     .filter(([item, { token }]) => {
       const { items, selection = 0 } = states[shardOf(item, states.length)] ?? {};
       const state = items?.get(item);
       return state?.grants === token && hasResult(state) && isSelected(state, selection);
     });
   const namesOf = (kind: keyof Doubts): string[] =>
-    [...new Set(current.flatMap(([, verdict]) => verdict[kind] ?? []))].toSorted(compareNames);
+    [...new Set(current.flatMap(([, decision]) => decision[kind] ?? []))].toSorted(compareNames);
   return { doubted: namesOf('doubted'), unlisted: namesOf('unlisted'), gone: namesOf('gone') };
 };

@@ -73,7 +73,7 @@ export class JobPaths {
     const unlisted = new Set<string>();
     for (const path of [...differing, ...same]) {
       const differs = differing.includes(path);
-      const reason = this.rule.judge(path, differs, revision);
+      const reason = this.rule.evaluate(path, differs, revision);
       const name = escapeRawBytes(path.name);
       if (reason === 'edited' || (differs && classOf(reason) === 'compared')) edited.add(name);
       if (!isDone) continue;

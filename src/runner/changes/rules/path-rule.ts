@@ -63,7 +63,7 @@ export const isWithinAny = (paths: ReadonlySet<string>, name: string): boolean =
 
 /**
  * Decides whether each recorded path of a job is output, edited or in doubt. Call `noteWrites` for
- * all attempts, then `noteReads`, and then `judge` for each path.
+ * all attempts, then `noteReads`, and then `evaluate` for each path.
  *
  * For a file, the first matching rule wins:
  *
@@ -162,7 +162,7 @@ export class PathRule {
    * attempt is outdated if a compared path `differs` from its record. `revision` is the attempt's
    * revision.
    */
-  judge(path: ComparedPath, differs: boolean, revision = 0): PathReason {
+  evaluate(path: ComparedPath, differs: boolean, revision = 0): PathReason {
     const { name, during, place, directory } = path;
     const namers = this.written.get(name);
     const isWritten = namers !== undefined;

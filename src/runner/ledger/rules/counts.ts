@@ -82,8 +82,8 @@ export const committingIn = (
   states.flatMap(({ committing, items }) =>
     [...committing].flatMap((item) => {
       const { grants: token = 0, record = '', owner = '', sealed } = items.get(item) ?? {};
-      const kept = sealed === undefined ? {} : { sealed };
-      return members.has(owner) ? [] : [{ item, token, record, owner, ...kept }];
+      const inlineRecord = sealed === undefined ? {} : { sealed };
+      return members.has(owner) ? [] : [{ item, token, record, owner, ...inlineRecord }];
     }),
   );
 

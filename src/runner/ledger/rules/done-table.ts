@@ -182,7 +182,7 @@ export class DoneTable {
    * Describes the row's successful attempt. `record` is the hex digest of its result record, or ''
    * if it has none.
    */
-  ending(entry: number): { token: number; revision: number; record: string } {
+  completionAt(entry: number): { token: number; revision: number; record: string } {
     const [page, at] = [this.rows.pageOf(entry), this.rows.offsetOf(entry)];
     const record = this.recordOf(entry);
     return {

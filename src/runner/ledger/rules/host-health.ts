@@ -34,7 +34,7 @@ interface MemberHealth {
   longest: number;
   last: ObservedFailure | null;
   /** At least one failure since the last success was definitely caused by the host. */
-  isUnfit: boolean;
+  hasHostFailure: boolean;
   claimedAtMs: number;
   /**
    * The number of items that the member has claimed, from the logs or its own report, whichever is
@@ -117,7 +117,7 @@ export class HostHealth {
     isOfHost = false,
   ): void {
     const health = this.healthOf(incarnation);
-    health.isUnfit ||= isOfHost;
+    health.hasHostFailure ||= isOfHost;
     health.failures = isOfHost || durationMs < QUICK_MS ? health.failures + 1 : 0;
     health.last = failure;
   }
@@ -126,7 +126,7 @@ export class HostHealth {
     const health = this.healthOf(incarnation);
     health.longest = Math.max(health.longest, health.failures);
     health.failures = 0;
-    health.isUnfit = false;
+    health.hasHostFailure = false;
   }
 
   healthOf(incarnation: string): MemberHealth {
@@ -134,7 +134,7 @@ export class HostHealth {
       failures: 0,
       longest: 0,
       last: null,
-      isUnfit: false,
+      hasHostFailure: false,
       taken: 0,
       reportedFailing: null,
       claimedAtMs: Number.NEGATIVE_INFINITY,
@@ -148,8 +148,8 @@ export class HostHealth {
    * is missing on its host.
    */
   isFailing(incarnation: string): boolean {
-    const { failures, longest, isUnfit, reportedFailing } = this.healthOf(incarnation);
-    return reportedFailing ?? (isUnfit || failures >= Math.max(FAILURES_MIN, 2 * longest));
+    const { failures, longest, hasHostFailure, reportedFailing } = this.healthOf(incarnation);
+    return reportedFailing ?? (hasHostFailure || failures >= Math.max(FAILURES_MIN, 2 * longest));
   }
 
   /**

@@ -239,7 +239,7 @@ export class ItemTable {
   lastResult(item: string): ItemState | undefined {
     const entry = this.done.find(item);
     if (entry < 0) return undefined;
-    const { token, record, revision } = this.done.ending(entry);
+    const { token, record, revision } = this.done.completionAt(entry);
     return inSelection(doneState(token, record, revision), this.selectionOf(item));
   }
 
@@ -307,7 +307,7 @@ export class ItemTable {
 
   set(item: string, state: ItemState): void {
     const { phase } = state;
-    this.makeWay(keyView(item), 0, phase === 'done');
+    this.removePrevious(keyView(item), 0, phase === 'done');
     if (phase !== 'done' && phase !== 'leased' && phase !== 'committing')
       return this.packed.add(item, state as PackedState);
     this.changes?.others.delete(item);
@@ -321,7 +321,7 @@ export class ItemTable {
 
   /** Like `set` for each item of a pack from a file. */
   restorePack(pack: Pack): void {
-    this.packed.restore(pack, (key, at) => this.makeWay(key, at, false));
+    this.packed.restore(pack, (key, at) => this.removePrevious(key, at, false));
   }
 
   /** Like `set` for each of these stored rows, which must be complete. */
@@ -329,7 +329,7 @@ export class ItemTable {
     const view = dataViewOf(rows);
     const rowBytes = STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
     for (let at = 0; at < rows.length; at += rowBytes) {
-      if (this.notDone > 0) this.makeWay(view, at, true);
+      if (this.notDone > 0) this.removePrevious(view, at, true);
       this.done.restore(view, at, hasRecords);
     }
   }
@@ -340,7 +340,7 @@ export class ItemTable {
   }
 
   /** Removes the held or packed state of an item that is about to get a new one. */
-  private makeWay(key: DataView, at: number, becomesDone: boolean): void {
+  private removePrevious(key: DataView, at: number, becomesDone: boolean): void {
     const entry = this.packed.findKey(key, at);
     if (entry >= 0) this.packed.delete(entry);
     const wasNotDone = entry >= 0 || this.deleteHeld(key, at);
@@ -383,7 +383,7 @@ export class ItemTable {
   }
 
   private doneAt(entry: number): ItemState {
-    const { token, record, revision } = this.done.ending(entry);
+    const { token, record, revision } = this.done.completionAt(entry);
     const selection = this.done.selection(entry);
     const state = doneState(token, record, revision);
     return selection === 0 ? state : Object.assign(state, { selection });

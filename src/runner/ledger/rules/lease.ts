@@ -69,11 +69,11 @@ export const reopenItem = (item: ItemState, operation: OperationOf<'again'>): It
   // A failed item that was interrupted may have a checkpoint, so continue its attempt numbering
   // rather than restarting at 1.
   const { interruptions } = item;
-  const kept = phase === 'failed' && interruptions !== undefined;
+  const continuesNumbering = phase === 'failed' && interruptions !== undefined;
   return {
     ...addItem(operation),
     grants: item.grants,
-    ...(kept ? { interruptions: interruptions + item.attempts } : {}),
+    ...(continuesNumbering ? { interruptions: interruptions + item.attempts } : {}),
     ...(operation.request === undefined ? {} : { request: operation.request }),
   };
 };

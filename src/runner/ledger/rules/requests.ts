@@ -240,12 +240,13 @@ const costOf = (request: LedgerRequest): { operations: number; bytes: number } =
   }
   if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
   const reason = 'reason' in request ? request.reason.length : 0;
-  const said = 'said' in request ? (request.said?.length ?? 0) : 0;
+  const lastLineLength = 'said' in request ? (request.said?.length ?? 0) : 0;
   // `sealed` is already JSON, so each character takes at most three bytes even when it is quoted
   // again.
   const sealed = 'sealed' in request ? 3 * (request.sealed?.length ?? 0) : 0;
   const host = 'delay' in request ? (request.delay?.host?.length ?? 0) : 0;
-  const bytes = OPERATION_BYTES + resultBytes(request) + 6 * (reason + said + host) + sealed;
+  const bytes =
+    OPERATION_BYTES + resultBytes(request) + 6 * (reason + lastLineLength + host) + sealed;
   return { operations: 1, bytes };
 };
 

@@ -35,7 +35,7 @@ import {
 } from './snapshot-lines.ts';
 
 /** Runs a generator to completion synchronously, and returns its result. */
-export const atOnce = <T>(steps: Generator<void, T>): T => {
+export const runToCompletion = <T>(steps: Generator<void, T>): T => {
   let step = steps.next();
   while (step.done !== true) step = steps.next();
   return step.value;

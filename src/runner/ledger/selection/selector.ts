@@ -147,13 +147,13 @@ export class Selector {
     if (filesOf !== undefined || this.selection <= 1 || this.count < keptItemsMin) return items;
     return items.filter((found) => {
       const item = this.itemOf(found);
-      if (!this.isKept(item)) return true;
+      if (!this.needsOnlyReselecting(item)) return true;
       this.kept.note(item.item);
       return false;
     });
   }
 
-  private isKept(item: NewItem): boolean {
+  private needsOnlyReselecting(item: NewItem): boolean {
     const { items } = this.shardOf(item.item);
     const known = items.get(item.item);
     if (known?.phase !== 'done' && known?.phase !== 'failed') return false;

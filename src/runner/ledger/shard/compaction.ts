@@ -106,8 +106,8 @@ export class Compaction {
     if (count < snapshotEvery || this.#working !== null) return false;
     if (ports.clock.now() < this.#notBeforeMs) return false;
     const { notDone, done } = state.items;
-    const keptBytes = this.#isPacked(state) ? PACKED_BYTES : UNPACKED_BYTES;
-    const cost = notDone * keptBytes + done.count * DONE_BYTES;
+    const bytesPerItem = this.#isPacked(state) ? PACKED_BYTES : UNPACKED_BYTES;
+    const cost = notDone * bytesPerItem + done.count * DONE_BYTES;
     const isWorth = this.#bytes >= cost || count >= SNAPSHOT_EVERY_FACTOR_MAX * snapshotEvery;
     if (!isWorth) return false;
     this.#wantsRoll = true;

@@ -21,7 +21,7 @@ import type { TableChanges } from '../rules/item-table.ts';
 import type { ShardState } from '../rules/ledger.ts';
 import {
   applySnapshot,
-  atOnce,
+  runToCompletion,
   captureChanges,
   encodeSnapshot,
   parseSnapshot,
@@ -78,11 +78,11 @@ export const applyDelta = (
 ): void => {
   const path = layout.delta(state.epoch, state.shard, range);
   const bytes = unlessFailing(() => context.ports.directory.readFresh(path, SNAPSHOT_BYTES_MAX));
-  const parsed = bytes === null ? '' : atOnce(parseSnapshot(bytes, state));
+  const parsed = bytes === null ? '' : runToCompletion(parseSnapshot(bytes, state));
   if (typeof parsed === 'string') return;
   const { header } = parsed;
   if (header.since !== state.last || header.number !== range.number) return;
-  if (isInLog(context, state, header)) atOnce(applySnapshot(state, parsed));
+  if (isInLog(context, state, header)) runToCompletion(applySnapshot(state, parsed));
 };
 
 /** Removes the deltas made obsolete by a snapshot at `number`. */
@@ -106,7 +106,7 @@ interface OpenRange {
 
 export class DeltaWriter {
   readonly #context: LedgerContext;
-  readonly #stretchBytes: number;
+  readonly #rangeBytes: number;
   #open: OpenRange | null = null;
   /**
    * The paths of the existing deltas. They are listed only once, when this writer is first due to
@@ -117,7 +117,7 @@ export class DeltaWriter {
 
   constructor(context: LedgerContext) {
     this.#context = context;
-    this.#stretchBytes =
+    this.#rangeBytes =
       context.stretchBytes ?? Math.max(RANGE_BYTES_MIN, UNCOVERED_BYTES_MAX / context.shards);
   }
 
@@ -139,7 +139,7 @@ export class DeltaWriter {
     open.bytes += FILE_BYTES + bytes;
     const isDropped =
       state.rolled === state.number || operations.some(({ kind }) => kind === 'keep');
-    if (!isDropped && open.bytes < this.#stretchBytes) return;
+    if (!isDropped && open.bytes < this.#rangeBytes) return;
     this.#open = null;
     if (isDropped || !writes) return;
     const { epoch, shard } = state;
@@ -158,7 +158,7 @@ export class DeltaWriter {
     const { ports, epoch, incarnation } = this.#context;
     if (this.#context.ended() !== null) return;
     try {
-      const bytes = atOnce(encodeSnapshot(captured, incarnation));
+      const bytes = runToCompletion(encodeSnapshot(captured, incarnation));
       await ports.directory.makeDirectory(layout.deltas(epoch, captured.header.shard));
       const options = { durable: false, maxBytes: SNAPSHOT_BYTES_MAX };
       await ports.directory.createOnce(path, bytes, options);

@@ -385,9 +385,9 @@ export class ShardLog {
     const outcome = await createTransaction(this.#context, {
       path,
       bytes,
-      folder: this.#reader.segmentPath,
+      segmentPath: this.#reader.segmentPath,
       isDecided: () => this.state.number > number,
-      goOn: () => this.#reader.loadNewerSnapshot(),
+      loadNewerSnapshot: () => this.#reader.loadNewerSnapshot(),
     });
     this.#context.counters.transactions++;
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;

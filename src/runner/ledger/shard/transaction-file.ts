@@ -33,18 +33,18 @@ export const createTransaction = async (
     readonly path: string;
     readonly bytes: Uint8Array;
     /** The segment's directory. Listing it clears the client's cached absence of a name. */
-    readonly folder: string;
+    readonly segmentPath: string;
     /**
      * Whether a transaction with this number has been applied in the meantime, from this writer or
      * another.
      */
     readonly isDecided: () => boolean;
     /** Lists the shard's directory, and loads a newer snapshot if there is one. */
-    readonly goOn: () => Promise<unknown>;
+    readonly loadNewerSnapshot: () => Promise<unknown>;
   },
 ): Promise<CreateOnceOutcome | null> => {
   const { directory, clock } = ports;
-  const { path, bytes, folder, isDecided, goOn } = about;
+  const { path, bytes, segmentPath, isDecided, loadNewerSnapshot } = about;
   const untilMs = clock.now() + visibilityTimeoutMs;
   for (let attempt = 1; ; attempt++) {
     try {
@@ -60,11 +60,11 @@ export const createTransaction = async (
       const isStore = isFlockstepError(error) && error.code === 'E_STORE';
       const isAwaited = clock.now() < untilMs && ended() === null;
       const isUnseen = isStore && error.details.errno === 'ENOENT' && isAwaited;
-      await goOn();
+      await loadNewerSnapshot();
       if (isDecided()) return null;
       if (!isUnseen && !(isStore && attempt < ATTEMPTS_MAX)) throw error;
       await clock.sleep(Math.min(PAUSE_MS * attempt, PAUSE_MS_MAX));
-      if (isUnseen) await withRetry(directory, () => directory.listFresh(folder));
+      if (isUnseen) await withRetry(directory, () => directory.listFresh(segmentPath));
     }
   }
 };

@@ -16,8 +16,8 @@ export interface ControlStepOutcome {
   readonly gone: readonly GoneSession[];
 }
 
-export const withoutChanges = (made: StepResult): ControlStepOutcome => ({
-  result: made,
+export const withoutChanges = (stepResult: StepResult): ControlStepOutcome => ({
+  result: stepResult,
   changes: [],
   gone: [],
 });
