@@ -9,7 +9,7 @@ import { replierRows } from './rows/index.ts';
 
 for (const row of replierRows) {
   const skip = row.notAt?.folder ?? false;
-  test(`${row.name} (simulated directory)`, { skip }, () =>
+  test(`${row.name} (folder)`, { skip }, () =>
     simulate(
       { seed: row.name, faults: { latencyMs: { min: 0, max: 0 }, synchronousMs: 0 } },
       async (sim) => {

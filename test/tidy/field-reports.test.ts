@@ -8,7 +8,7 @@ import { projectFiles, projectRoot } from './files.ts';
 const read = (path: string): string => readFileSync(join(projectRoot, path), 'utf8');
 
 /** Matches the start of a title: one row, or a list such as "1, 4 and 7". */
-const CITATION = /(?<=['`]rows? )[0-9][0-9, and]*(?=[:'])/g;
+const CITATION = /(?<=['"`]rows? )[0-9][0-9, and]*(?=[:'])/g;
 
 test('every field report has a test, and every cited row exists', () => {
   const rows = read('test/fault/field-reports.md').match(/(?<=^- \*\*Row )[0-9]+/gm);

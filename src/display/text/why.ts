@@ -300,7 +300,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             `${nameOf(cause.master)} is not sending heartbeats, though its process is running. ` +
             describeSilence(cause),
           remedy:
-            'Check whether this host is overloaded. If this is a copy of a job, the master belongs to the original job.',
+            'Check whether this host is overloaded. ' +
+            'If this is a copy of a job, the master belongs to the original job.',
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
@@ -359,7 +360,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'long-item': ({ item, others, usualMs }, { typed }) => ({
     text: compact([
-      `The job is waiting for ${item.name}${others === 0 ? ', the last item' : ` and ${plural(others, 'other item')}`}:`,
+      `The job is waiting for ${item.name}` +
+        (others === 0 ? ', the last item:' : ` and ${plural(others, 'other item')}:`),
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
       usualMs !== null && `Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`,
     ]).join(' '),

@@ -33,7 +33,8 @@ export const readClusterKey = (path: string): Uint8Array => {
     if ((status.mode & FOREIGN_BITS) !== 0)
       throw refused(
         path,
-        `is accessible by other users (mode ${(status.mode & 0o7777).toString(8).padStart(4, '0')}); run chmod 600 on it`,
+        `is accessible by other users (mode ${(status.mode & 0o7777).toString(8).padStart(4, '0')}); ` +
+          `run chmod 600 on it`,
       );
     const { min, max } = CLUSTER_KEY_BYTES;
     if (status.size < min || status.size > max)

@@ -38,7 +38,8 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-i --replace', '{} needs no option, and -I STRING chooses another placeholder'],
   [
     '--plus --rpl --parens --bnr --bner --dnr --er',
-    `flockstep does not support additional placeholders; edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
+    `flockstep does not support additional placeholders; ` +
+      `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
   ['-q --quote', 'omit it, because flockstep starts no shell'],
   ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],

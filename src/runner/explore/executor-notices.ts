@@ -23,7 +23,8 @@ export class ExecutorNotices {
   noteMemoryLimit(): void {
     this.warnOnce(
       'memory',
-      'an executor exceeded --memory-limit and was killed, but its children are still used; `flockstep results` lists each such input',
+      'an executor exceeded --memory-limit and was killed, but its children are still used; ' +
+        '`flockstep results` lists each such input',
     );
   }
 

@@ -19,7 +19,8 @@ export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promis
     const name = basename(file);
     if (INTERPRETER.test(name) || (await readMagicBytes(file)).startsWith('#!'))
       warnings.push(
-        `${option}: the build that ${printable(name)} starts is not compared between runs, so a rebuild goes unnoticed; ` +
+        `${option}: ` +
+          `the build that ${printable(name)} starts is not compared between runs, so a rebuild goes unnoticed; ` +
           `name the build itself, as in ${option} 'env NAME=VALUE ./build {}'`,
       );
   }

@@ -184,7 +184,8 @@ const checkPartialHeader = (
   if (hasGap || new Set(names).size < names.length)
     refuseLine(
       header.line,
-      `cannot tell whether this is a title or the header: pass --header-line ${next.line} or --header-line ${header.line}`,
+      `cannot tell whether this is a title or the header: ` +
+        `pass --header-line ${next.line} or --header-line ${header.line}`,
     );
 };
 

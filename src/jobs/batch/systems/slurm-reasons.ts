@@ -55,7 +55,8 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^QOSMin/,
     'partition',
-    'The request is below the minimum of the QOS. Submit again with more resources per batch job (--cpus, --gpus, memory), or with another QOS.',
+    'The request is below the minimum of the QOS. ' +
+      'Submit again with more resources per batch job (--cpus, --gpus, memory), or with another QOS.',
   ],
   [
     /^(QOSNotAllowed$|Job's QOS not )/,

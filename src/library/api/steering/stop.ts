@@ -21,7 +21,8 @@ import {
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
-  'a master has been silent for --member-ttl; if it is hung rather than dead, its commands may run until it wakes up and stops';
+  'a master has been silent for --member-ttl; ' +
+  'if it is hung rather than dead, its commands may run until it wakes up and stops';
 const RESUMES = 'repeat the original command to resume';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {

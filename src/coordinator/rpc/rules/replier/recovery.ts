@@ -218,7 +218,10 @@ class JournalReplay {
     this.damaged.push(...gap);
     const first = this.position.number + 1;
     if (commit.number < first)
-      return `line ${line} has number ${commit.number} after ${this.position.number}: two programs wrote to this journal`;
+      return (
+        `line ${line} has number ${commit.number} after ${this.position.number}: ` +
+        `two programs wrote to this journal`
+      );
     if (commit.previous.number !== commit.number - 1)
       return `line ${line} does not follow its own number`;
     const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
