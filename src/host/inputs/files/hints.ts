@@ -8,6 +8,8 @@
  * closed.
  */
 import { lstatSync } from 'node:fs';
+// Avoid chokidar 6: it calls `ignored` without `stats` on every event, which costs a blocking stat,
+// and it rescans the parent of a symlinked root without throttling.
 import type { FSWatcher } from 'chokidar';
 import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { Condition } from '../../../base/async/waiting.ts';
