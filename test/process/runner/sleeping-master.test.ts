@@ -62,7 +62,12 @@ async function sleepThrough(context: TestContext, sleep: Sleep, failFast: boolea
     const isLater = job.starts().some((other) => other.item === item && other.token > token);
     assert.ok(!isLater, `it started ${item} under a lease that it had lost`);
   }
-  assert.equal(publishedResults(job.output).length, job.items);
+  const results = publishedResults(job.output);
+  assert.equal(results.length, job.items);
+  for (const { item, record } of results) {
+    const tokens = job.starts().flatMap((start) => (start.item === item ? start.token : []));
+    assert.equal(record.token, Math.max(...tokens), `${item} has the result of its latest lease`);
+  }
 }
 
 describe('a suspended master', { concurrency: 2 }, () => {

@@ -154,6 +154,24 @@ test("a view change expires a dropped master's leases, replays its commits and r
   assert.deepEqual(world.guessed, []);
 });
 
+test('P-174: a master that wakes up after its eviction cannot commit a result', async () => {
+  const world = new World(4);
+  const [survivor, sleeper] = await pair(world);
+  await survivor.add(items(40));
+  await sleeper.catchUp(survivor.positions());
+  const [staleLease] = await claimAll(sleeper);
+  assert.ok(staleLease);
+
+  const nextView = world.ledger({ incarnation: first, members: [first], view: 2 });
+  await nextView.recover();
+  const lease = (await claimAll(nextView)).find(({ item }) => item === staleLease.item);
+  assert.ok(lease);
+
+  assert.equal(sleeper.item(lease.item)?.grants, 1, 'the sleeper has not seen the takeover');
+  await assert.rejects(sleeper.beginCommit(staleLease, record), { code: 'E_EVICTED' });
+  assert.ok((await nextView.beginCommit(lease, record)).ok);
+});
+
 const claimAll = async (ledger: Ledger) => {
   const all = [];
   for (;;) {
