@@ -54,7 +54,7 @@ test('all concurrent collectives fail after a member dies', async (context) => {
   );
 });
 
-test('a join fails a collective only if it happens after the first collective', async (context) => {
+test('a new member interrupts collectives only if the group has already run one', async (context) => {
   const { cluster, a } = await start(context, 1, { join: true });
   const b = await cluster.add();
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);

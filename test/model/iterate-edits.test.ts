@@ -37,7 +37,7 @@ test('iterate with compareCode: false resumes the stored rounds, even after an e
   withTrial({ masters: 1 }, async (trial) => {
     assert.equal(await rerun(trial, addA, 3), 'aaa');
     assert.equal(await rerun(trial, addB, 1), 'b');
-    assert.match(trial.notices.join(), /another step function.*round 3.*compareCode: false/);
+    assert.match(trial.notices.join(), /a different step function.*round 3.*compareCode: false/);
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
     assert.match(
       trial.notices.join(),
@@ -79,7 +79,10 @@ test('iterate reports which fields of the initial state have changed', () =>
       const member = await cluster.add();
       await member.iterate<{ n: number }>(first, () => ({ n: 1 }), { until: ({ n }) => n > 0 });
     }
-    assert.match(notices.join(), /\(`a` differs, `c` is new, `b` is gone\).*round 1.*former first/);
+    assert.match(
+      notices.join(),
+      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*former first/,
+    );
   }));
 
 test('iterate warns about changed arguments and an edited main file until it stores a new state', () =>

@@ -79,7 +79,7 @@ test("a new version restarts iterate with a notice and keeps the previous versio
     trial.assertWhole([await trial.run(await restart(trial), { version })]);
     assert.match(
       trial.notices.join(),
-      /^the computation restarts from scratch .* another version than/,
+      /^the computation restarts from scratch .* a different version than/,
     );
     assert.equal(trial.begun.splice(0).length, ROUNDS);
     trial.assertWhole([...outcomes, await trial.run(await restart(trial))]);
@@ -98,7 +98,7 @@ test('iterate rejects a joiner with a different version, and the other members c
     trial.assertWhole(await trial.runAll());
     const { code, message } = errorOf(await other);
     assert.equal(code, 'E_IN_USE');
-    assert.match(message, /this one has another version;/);
+    assert.match(message, /this one has a different version\);/);
   }));
 
 test('a member that joins during the second iterate call gets the final state of the first call', () =>

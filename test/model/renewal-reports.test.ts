@@ -105,9 +105,9 @@ test('every master reports the same statistics after a failed renewal', () =>
       return formatInspection(path, inspection).trimEnd().split('\n').at(-1);
     });
     assert.deepEqual(lastLines, [
-      '  holds',
-      '  the record is intact: the lock was NOT proved',
-      '  the record is intact: the run FAILED',
+      '  the record is valid',
+      '  the record is intact, but the lock was NOT proved',
+      '  the record is intact, but the run FAILED',
     ]);
   }));
 
@@ -123,7 +123,7 @@ test('a failed first proof after a view change is reported as generation 0', () 
       assert.equal(
         printed(events),
         'flockstep: lock renewals: generation 0, 1 attempt, 0 successes, 1 failure; ' +
-          'before, in 1 view: 1 attempt, 1 success, 0 failures\n',
+          'in 1 earlier view: 1 attempt, 1 success, 0 failures\n',
       );
       const { attempts, lastFailure = '' } = (await counters.promise)().renewals ?? {};
       assert.equal(attempts, 2);

@@ -50,7 +50,7 @@ const CASES: readonly Case[] = [
     faults: ['create-once-replaces'],
     command: ['storm-main.js', '--small', '--weather', 'shards'],
     seed: 1,
-    noticed: /another transaction was read|does not follow its predecessor|began under token/,
+    noticed: /read back differs|does not follow its predecessor|began under token/,
   },
   {
     faults: ['no-probation'],

@@ -313,7 +313,7 @@ describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
       ],
     );
     for (const text of await reported('another key of thirty-two bytes or so'))
-      assert.match(text, /DOES NOT HOLD: its verifier/);
+      assert.match(text, /INVALID: its verifier/);
   });
 
   it('isReport accepts reports stored by the older release', (context) => {

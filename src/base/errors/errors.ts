@@ -107,7 +107,7 @@ export const ERRORS = {
     exitCode: 70,
     cause:
       'The masters could not continue safely: the lock failed, or they disagreed about the job. ' +
-      'Or the file server did not respond within --outage-timeout, and the process killed itself (exit status 137).',
+      'A process also kills itself (exit status 137) if the file server is down for longer than --outage-timeout.',
     remedy:
       'Fix the cause, then run the same command again. If the lock failed, `flockstep why DIR` suggests what to try.',
   },

@@ -56,7 +56,7 @@ const validateDeclaredPath = (
   const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
   if (unknown !== undefined) return `${unknown.text} is not a placeholder of this item`;
   if (values.from !== undefined && slots.some(({ word }) => word === ''))
-    return 'with --from, {} is removed after the command';
+    return 'with --from, {} is a temporary path that is removed after the command';
   if (path === '') return 'the path is empty';
   const isShared = Object.values(values.shared ?? {}).some(
     (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),

@@ -264,7 +264,7 @@ export class ValueStore {
 
   private fileOf(packed: Extract<Packed, { path: string }>): ValueFile {
     const { path, bytes } = packed;
-    if (!this.isOwn(path)) refuseUsage(`the file of a value must be ${this.prefix}N.value`);
+    if (!this.isOwn(path)) refuseUsage(`a value file must be named ${this.prefix}N.value`);
     const checksum = 'sha256' in packed ? { sha256: packed.sha256 } : { crc32: packed.crc32 };
     return { file: `${this.id}.${path.slice(this.prefix.length)}`, bytes, ...checksum };
   }

@@ -140,8 +140,8 @@ export class Journal implements JournalPort {
     const segments = this.#files.segments();
     if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
-        `holds a journal, but its lives/ is empty: the ids already used are unknown; ` +
-          `restore lives/ from a backup, or move the journal away and lose its sessions`,
+        `cannot be opened because lives/, which tracks the ids that this journal has used, is empty. ` +
+          `Restore lives/ from a backup, or move the journal away to discard its sessions`,
       );
     const life = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > JOURNAL_GENERATION_MAX)
@@ -168,7 +168,9 @@ export class Journal implements JournalPort {
     const newest = this.#files.lives().at(-1) ?? 0;
     if (newest > life) throw this.#evicted(newest);
     if (newest < life)
-      throw this.#recordError(`has lost the record of journal generation ${life}: it was removed`);
+      throw this.#recordError(
+        `is incomplete: the record of journal generation ${life} was removed`,
+      );
   }
 
   /** Rereads until the set of segments is stable, because a stale writer may still compact. */

@@ -452,7 +452,8 @@ export class RegisterMail implements ReplierMail {
     const { peer, kind, name, text } = mail;
     const write = async (): Promise<void> => {
       const outcome = await this.directories.write(peer, kind, name, text);
-      if (outcome === 'conflict') throw new FlockstepError('E_RECORD', 'its name is taken');
+      if (outcome === 'conflict')
+        throw new FlockstepError('E_RECORD', 'the file name is already in use');
       mail.hasFile = true;
       mail.isStuck = false;
       if (this.posted.to(peer, kind, name) !== mail)

@@ -21,7 +21,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
   const freedBy = (key: string, option: string | null): string | null =>
     key === 'attempts' && committing !== undefined
-      ? `a run of the job (it completes ${plural(committing, 'result')}), then --yes`
+      ? `resuming the job (to complete ${plural(committing, 'result')}), then --yes`
       : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();

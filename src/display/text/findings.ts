@@ -124,7 +124,7 @@ const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsVi
     const top = bugs[0]?.frames[0];
     if (bugs.length < 2 || top === undefined) return [];
     const ids = bugs.map(({ id }) => id.slice(0, idCharacters)).join(', ');
-    return [`one place:  ${ids} crash in ${formatCrashFrame(top)}, and may be one bug`];
+    return [`same place: ${ids} crash in ${formatCrashFrame(top)}, and may be one bug`];
   });
 
 export const formatBugList = (record: Findings, view: FindingsView): string => {

@@ -193,7 +193,7 @@ const holderSentences = ({ members }: GroupStatus): string[] => {
 
 const describeCycle = (cycle: readonly number[]): string => {
   const [first] = cycle;
-  if (cycle.length === 1) return `only rank ${first} itself could end its wait`;
+  if (cycle.length === 1) return `rank ${first} is waiting for itself`;
   const ranks = ranksText(cycle.toSorted((a, b) => a - b));
   return `${ranks} wait for each other${cycle.length > 2 ? ' in a cycle' : ''}`;
 };

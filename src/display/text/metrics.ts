@@ -128,12 +128,12 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
   return [
     {
       name: 'flockstep_proof_generation',
-      help: 'The last completed proof of the lock, successful or not. It restarts at 0 when the masters change.',
+      help: 'Number of the last completed lock proof, successful or not. Resets to 0 when the masters change.',
       samples: one(generation),
     },
     {
       name: 'flockstep_renewal_attempts_total',
-      help: 'Renewals of the proof that have ended.',
+      help: 'Completed renewals of the lock proof, successful or not.',
       samples: one(attempts),
     },
     {
@@ -184,7 +184,7 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
     },
     {
       name: 'flockstep_reply_cache_max_bytes',
-      help: 'Size of the reply cache if every slot holds the largest reply that is cached.',
+      help: 'Upper bound on the size of the reply cache, with the largest cacheable reply in every slot.',
       samples: one(calls.cachedBytesMax),
     },
   ];
@@ -203,7 +203,7 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_children',
-      help: 'Children of the whole job, by whether they were kept or discarded.',
+      help: 'Inputs generated across the whole job, by whether they were kept or discarded.',
       samples: by('verdict', { kept, discarded }),
     },
     {

@@ -131,8 +131,9 @@ export const formatEventLine = (event: MasterEvent): string | null => {
       const before =
         earlier.views === 0
           ? ''
-          : `; before, in ${plural(earlier.views, 'view')}: ${renewalCounts(earlier)}`;
-      const odd = event.quarantined === 0 ? '' : `, ${event.quarantined} requests quarantined`;
+          : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
+      const odd =
+        event.quarantined === 0 ? '' : `, ${plural(event.quarantined, 'invalid request')} ignored`;
       return `lock renewals: generation ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
     }
     case 'refused-input':

@@ -152,9 +152,9 @@ export const qualificationText = (
       : [
           `  proof       generation ${record.generation}, transcript ${record.transcript.slice(0, 12)}, ` +
             `scope ${record.scope}`,
-          `  counts      ${counts.rounds} rounds, ${counts.contentionChecks} contentions, ` +
-            `${counts.releaseChecks} releases, ${counts.visibilityChecks} reads under the lock, ` +
-            `${counts.identityChecks} identities; read by ${record.ways.join(' and ')}`,
+          `  counts      ${counts.rounds} rounds, ${counts.contentionChecks} contention checks, ` +
+            `${counts.releaseChecks} release checks, ${counts.visibilityChecks} reads under the lock, ` +
+            `${counts.identityChecks} file identity checks; read methods: ${record.ways.join(' and ')}`,
         ];
   return [
     head,

@@ -12,7 +12,10 @@ export const outsideLines = (
   isIncomplete = false,
 ): string[] => {
   const unlisted = isIncomplete ? 'not yet listed by the last run' : null;
-  const [items, results] = [plural(setAside, 'open or failed item'), plural(earlier, 'result')];
+  const [items, results] = [
+    plural(setAside, 'unfinished or failed item'),
+    plural(earlier, 'result'),
+  ];
   return compact([
     setAside !== 0 && `set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`,
     earlier !== 0 && `kept: ${results} ${unlisted ?? 'of inputs that changed or were dropped'}`,

@@ -65,7 +65,8 @@ const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
 /** Describes masters whose processes have disappeared without recording an exit. */
 const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
   if (first === undefined) return '';
-  const more = others.length === 0 ? '' : ` ${plural(others.length, 'other master')} did too.`;
+  const more =
+    others.length === 0 ? '' : ` ${plural(others.length, 'other master')} exited the same way.`;
   return (
     `${nameOf(first)} exited without recording why, as if killed: there is no such process. ` +
     `Its last heartbeat was ${seconds(first.silentMs)} ago.${more}`

@@ -135,7 +135,7 @@ export class ExecutorConfiguration {
     const flags = { join: true, ...pickFlags(this.spec.flags, shared) };
     const master = shellWords([...selfWords(), 'master', ...flagArguments(flags)]);
     const lines = [
-      '# Lets this host work on the calls of this job: sh join.sh [--workers N]',
+      '# To add this host to the job, run: sh join.sh [--workers N]',
       `cd ${shellWords([workingDirectory()])} || exit`,
       SIZE_POOL_IN_SHELL,
       `exec ${master} "$@" ${shellWords(['--', ...this.spec.operands])}\n`,

@@ -47,7 +47,7 @@ const readAll = async (path: string, bytesMax: number): Promise<Buffer | null> =
 
 const readStream = async (path: string): Promise<Buffer> =>
   (await readAll(path, STREAM_BYTES_MAX).catch(asStoreError('read', shownAs(path)))) ??
-  refuseUsage(`the list has more than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
+  refuseUsage(`the list is larger than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
 
 const readFile = async (path: string): Promise<Buffer> => {
   renewName(path);

@@ -95,7 +95,7 @@ const awaitSubmission = async (dir: string, number: number): Promise<StoredSubmi
 const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | null> => {
   const { identity, number, ticket, slot } =
     (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
-  if (number === undefined) refuseUsage('this script runs only if `flockstep submit` submits it');
+  if (number === undefined) refuseUsage('this script must be submitted by `flockstep submit`');
   // Ticket 0 marks a trial batch job, which `submit` uses only to test changed options.
   if (Number(ticket) === 0) return null;
   const submission = await awaitSubmission(dir, Number(number));

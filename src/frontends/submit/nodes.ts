@@ -77,7 +77,7 @@ export const continuesSubmission = async (
   const held = isPaused ? 'a paused job' : plural(present, 'batch job');
   throw new FlockstepError(
     'E_IN_USE',
-    `${order.settings.outputAsTyped} has ${held} with other inputs, ` +
+    `${order.settings.outputAsTyped} has ${held} with different inputs, ` +
       'options or command (`flockstep stop` cancels them, `flockstep wait` waits for them)',
   );
 };

@@ -143,7 +143,7 @@ const refuseEmptyRepeat = (
   if (!isEmpty || last?.isClosed !== false) return;
   throw new FlockstepError(
     'E_IN_USE',
-    `standard input is empty, and ${settings.outputAsTyped} has an unfinished submission ` +
+    `standard input is empty, but ${settings.outputAsTyped} has an unfinished submission ` +
       '(`flockstep resume` continues it with its stored list, `flockstep stop` ends it)',
   );
 };
@@ -191,7 +191,7 @@ const submitNew = async (
       (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
       (checked.restoresResults && 'end the interrupted rerun');
-    if (task !== false) order.inform(`one node is requested to ${task}`);
+    if (task !== false) order.inform(`requesting one node to ${task}`);
     if (task !== false || (await isStepUnrecorded(order, checked, submission)))
       return { submission, ids: await requestFirstNodes(submission, order, { after, atLeast: 1 }) };
   } catch (error) {

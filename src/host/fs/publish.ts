@@ -140,7 +140,8 @@ const verify = async (
     if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {
       // The file's writer left it incomplete. The caller reports it as damaged.
       if (found !== null) return { outcome: 'exists', bytes: found };
-      const cause = reported ?? transientError ?? new Error('published, but cannot be read back');
+      const cause =
+        reported ?? transientError ?? new Error('the file was written, but cannot be read back');
       throw storeError('publish', target, cause);
     }
     prior = found;

@@ -282,7 +282,10 @@ class Host {
   private stop(number: number, token: string): void {
     const worker = this.workers[number - 1];
     if (worker === undefined || worker.phase !== 'idle')
-      return this.notice('quarantined', `STOP for worker ${number}, which is not idle`);
+      return this.notice(
+        'quarantined',
+        `ignored a stop request for worker ${number}, which is not idle`,
+      );
     worker.phase = 'stopped';
     worker.stdout.close();
     worker.stderr.close();

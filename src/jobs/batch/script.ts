@@ -73,7 +73,7 @@ ${SIZE_POOL_IN_SHELL}
 ${master.join(' \\\n  ')} </dev/null &
 master=$!
 
-# The master may get the signal itself too. It ignores a USR2 that comes second.
+# Forward stop signals to the master as USR2, which it ignores if it was already signalled directly.
 warned=
 trap 'warned=yes; sleep 1; kill -USR2 "$master" 2>/dev/null' TERM USR2
 trap : USR1
@@ -81,7 +81,7 @@ while kill -0 "$master" 2>/dev/null; do wait "$master"; done
 wait "$master"
 status=$?
 
-# A master arranges its own replacement, unless it was killed.
+# A master that was killed cannot request a replacement batch job, so restart it here.
 if [ "$status" -gt 128 ] && [ -z "$warned" ]; then
   ${system.script.requeueLine(parts.replacementsMax)}
 fi

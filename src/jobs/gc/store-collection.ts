@@ -176,7 +176,7 @@ export class StoreCollection {
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
       throw inUse(
-        `${output.root} also holds results of a job with another --dir, so gc removes no results`,
+        `${output.root} also holds results of a job with a different --dir, so gc removes no results`,
       );
   }
 

@@ -284,7 +284,7 @@ export class EarlierResults {
     if (isCut(record.stdout) && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
-        `${name} has only a part of the standard output of ${row.name}, ` +
+        `${name} stored only part of the standard output of ${row.name}, ` +
           `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
       );
     }

@@ -218,7 +218,9 @@ const openShared = async (
   }
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
   if (job !== null && isUnnamed(name))
-    refuseUsage(`${option}: the results of a job need a placeholder, as in --with ref=${given}`);
+    refuseUsage(
+      `${option}: the results of a job need a placeholder name, as in --with ref=${given}`,
+    );
   if (job !== null) await checkNoCycle(job, own.directory, option);
   else if (status.isDirectory() && isJobDirectory(path, await listEntries(path)))
     throw goneError(given, 'has results, but its job records are missing');

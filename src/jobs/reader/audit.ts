@@ -136,7 +136,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (latest === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.views)} holds no view: nothing was ever started here`,
+      `${directory.hostPath(layout.views)} contains no membership records: nothing was ever started here`,
     );
   const chain = auditViews(latest, (path) => readRecordOrReason(directory, path, VIEW));
   const findings: InspectionFinding[] = [...chain.findings];
@@ -155,7 +155,7 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (epoch === undefined)
     throw new FlockstepError(
       'E_RECORD',
-      `${directory.hostPath(layout.view(latest))}: no view can be read`,
+      `${directory.hostPath(layout.view(latest))}: none of the membership records can be read`,
     );
   const evidence = evidenceOf(directory, epoch);
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));

@@ -267,7 +267,7 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
   const purge = detectPurgeOnce(dir);
   if (purge !== null) throw purgeError(purge);
   const why = job === null ? '' : ': masters started there, but the job record is missing';
-  throw new FlockstepError('E_DIRECTORY', `${dir} holds no job, so no ${wanted}${why}`);
+  throw new FlockstepError('E_DIRECTORY', `${dir} holds no job, and therefore no ${wanted}${why}`);
 };
 
 /** `findJob`, then `requireJob`. */

@@ -46,14 +46,14 @@ export const validateProcessLimits = (
       : `${masters} masters with ${plural(workers, 'worker')} each`;
   const files = Math.max(FILES_OF_MASTER, FILES_OF_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
-    return `only ${limits.files} files may be open at once here, and ${who} may need ${files} (ulimit -n ${files})`;
+    return `only ${limits.files} files may be open at once here, but ${who} may need ${files} (ulimit -n ${files})`;
   // A lone master runs in this process, whose threads have already been counted against the limit.
   const others = masters === 1 ? -THREADS : addedThreads(masters);
   const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
   if (limits.processes < processes)
     return (
       `this user may start only ${limits.processes} more processes and threads here, ` +
-      `and ${who} may need ${processes} (ulimit -u)`
+      `but ${who} may need ${processes} (ulimit -u)`
     );
   return null;
 };

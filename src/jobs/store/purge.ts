@@ -47,7 +47,7 @@ const findMissingPart = (directory: RealDirectory): string | null => {
 export const detectPurgeOnce = (dir: string): string | null => {
   // Ignore read errors here. They are reported when the directory is opened.
   const missing = unlessExpectedFailure(() => findMissingPart(new RealDirectory(dir)));
-  return missing && `the job in ${dir} has lost its ${missing}, as after a purge of old files`;
+  return missing && `the job in ${dir} has lost its ${missing}, possibly in a purge of old files`;
 };
 
 /**

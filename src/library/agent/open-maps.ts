@@ -87,7 +87,7 @@ export class OpenMaps {
   private async follow(map: number, calls: readonly MapCall[]): Promise<FollowedMap> {
     const followed = await this.pool.follow(calls);
     const text =
-      `map ${map}: ${followed.reused} of ${calls.length} results were stored before; ` +
+      `map ${map}: ${followed.reused} of ${calls.length} results were reused from earlier calls; ` +
       'change its version if the function reads anything that has changed';
     if (followed.reused > 0) this.send({ type: 'notice', kind: 'reused', text: boundedText(text) });
     return followed;

@@ -70,7 +70,9 @@ const sourceOf = (step: unknown): string => Function.prototype.toString.call(ste
 const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>): void => {
   if (typeof step !== 'function') refuseUsage('iterate: the second argument must be a function');
   if (typeof options?.until !== 'function')
-    refuseUsage('iterate: the option `until` must be a function that detects the last state');
+    refuseUsage(
+      'iterate: the option `until` must be a function that returns true for the final state',
+    );
   const { compareCode = true } = options ?? {};
   if (typeof compareCode !== 'boolean')
     refuseUsage('iterate: the option `compareCode` must be true or false');

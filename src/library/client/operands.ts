@@ -37,7 +37,7 @@ export const checkPeer = (what: string, peer: unknown, size: number): void => {
 
 export const checkTag = (what: string, tag: unknown): void => {
   if (!Number.isInteger(tag) || Number(tag) < 0)
-    refuseUsage(`${what}: the tag must be a whole number from 0, not ${shown(tag)}`);
+    refuseUsage(`${what}: the tag must be a non-negative integer, not ${shown(tag)}`);
 };
 
 /**

@@ -190,7 +190,7 @@ const PARAMETERS = {
 const PIPELINES = {
   from: flag(
     path('JOB'),
-    'each done item of the job with this output directory is an item, and {} is a directory with ' +
+    'use each done item of the job in this output directory as an input; {} is a directory with ' +
       'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
       'paired by name; with :::, --table or --each-line, each item runs once for each row',
     { many: true },
@@ -363,7 +363,7 @@ const FAILURES = {
   ),
   epoch: flag(
     epoch(),
-    'the id of the job, which --verbose prints; a directory that holds another job is refused ' +
+    'the id of the job, which --verbose prints; a directory that holds a different job is refused ' +
       '(default: the directory’s job, else a new one)',
     { option: 'epoch' },
   ),
@@ -647,9 +647,13 @@ const ALLOCATIONS = {
     'how many times a batch job is replaced if it ends while items are left',
     { fallback: '20' },
   ),
-  allocation: flag(text('ID'), 'the submission and the slot that this master belongs to', {
-    hidden: true,
-  }),
+  allocation: flag(
+    text('ID'),
+    'identifies the batch job that this master runs in; set by `submit`',
+    {
+      hidden: true,
+    },
+  ),
   'stored-input': flag(text('COPY=NAME'), 'a copy of an input list or table, stored by `submit`', {
     hidden: true,
     many: true,
@@ -694,7 +698,7 @@ const OTHERS = {
   files: toggle('also remove the output files of finished items, which stay done', {
     notFromEnvironment: true,
   }),
-  contents: toggle('also read every stored file; the results of a damaged one then count as lost', {
+  contents: toggle('also read every stored file; results with a damaged file then count as lost', {
     notFromEnvironment: true,
   }),
   unfinished: toggle('retire the job even if items are left; it cannot be resumed then'),

@@ -22,11 +22,11 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
   ],
   [
     '--cpus-per-task --cpus --threads -c',
-    { 'cpus-per-item': 'the CPUs of one command', cpus: 'those of each batch job' },
+    { 'cpus-per-item': 'the CPUs of one command', cpus: 'the number per batch job' },
   ],
   [
     '--gres --gpus --gpus-per-task --gpus-per-node -G',
-    { 'gpus-per-item': 'the GPUs of one command', gpus: 'those of each batch job' },
+    { 'gpus-per-item': 'the GPUs of one command', gpus: 'the number per batch job' },
   ],
   ['--retries', { 'max-attempts': 'the number of attempts per item' }],
   ['-p', { partition: 'the partition' }],

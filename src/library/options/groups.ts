@@ -53,7 +53,9 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
   if ((values.input ?? values.table) !== undefined && mark.endsWith('+'))
     refuseUsage(`${mark} cannot pair values with ${option}: put the pairs into a table`);
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
-    refuseUsage('::: conflicts with --feedback or an exploration, whose new files have no values');
+    refuseUsage(
+      '::: conflicts with --feedback or an exploration, because generated files have no column values',
+    );
 };
 
 const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;

@@ -318,7 +318,9 @@ const masterOptionsOf = (
   const { values, command } = parsed;
   const isAgent = command.name === 'agent';
   if (isAgent && isColumn(values.timeout))
-    refuseUsage('--timeout: the items of an agent have no columns');
+    refuseUsage(
+      '--timeout cannot refer to a column, because the items of an agent have no columns',
+    );
   const direct = { ...MASTER_DEFAULTS, ...optionsOfFlags(values) };
   const hasKillGrace = parsed.given.has('shutdown-grace') && !isAgent;
   return {
@@ -377,7 +379,7 @@ const checkWatch = (values: FlagValues, items: Sources): void => {
 
 const checkAgentInputs = (inputs: readonly string[]): void => {
   if (inputs.includes('-'))
-    refuseUsage('--input - is not allowed: standard input is reserved for the client');
+    refuseUsage('--input - is not allowed: standard input is reserved for requests to the agent');
 };
 
 export const settingsOf = (parsed: Parsed, launched: Launched, host: SettingsContext): Settings => {

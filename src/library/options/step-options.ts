@@ -23,7 +23,7 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
       refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
     if (isUnnamed(name) && shared.has(name)) continue;
     if (PLACEHOLDERS.has(name) || shared.has(name))
-      refuseUsage(`--with ${name}: {${name}} already has a meaning, so choose another name`);
+      refuseUsage(`--with ${name}: {${name}} is already a placeholder, so choose a different name`);
     if (isExploring(parsed) || parsed.values.feedback === true)
       refuseUsage(
         '--with conflicts with --feedback or an exploration: name the file in the command',
@@ -48,7 +48,9 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
     refuseUsage('--from cannot be used with an exploration, whose inputs are files');
   for (const name of ['feedback', 'watch', 'once-per-content'] as const)
     if (values[name] === true)
-      refuseUsage(`--from and --${name} are mutually exclusive: the earlier job decides the items`);
+      refuseUsage(
+        `--from and --${name} are mutually exclusive: the items come from the earlier job`,
+      );
   if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
   if (groupBy.length > COLUMN_CHARACTERS_MAX)
     refuseUsage('--group-by: the column name is too long');

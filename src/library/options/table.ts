@@ -180,7 +180,7 @@ const STEERS_JOB = {
         were started with --cluster-key, pass the same key.
 
         Exit status: 0 the request took effect; 1 it is stored but not confirmed, or was
-        carried out only in part; 2 (usage), 69 (no usable job) and 75 (try again) nothing was
+        carried out only in part; 2 (usage), 69 (no usable job) and 75 (try again) mean that nothing was
         stored; 76 it is unknown whether the request was stored.`),
       reference: '[Requests](requests.md) covers `stop`, `pause`, `resume`, `cancel` and `add`.',
     },
@@ -239,7 +239,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     summary: 'add items to a job, which runs its command on them',
     description: [
       'A later run includes the added items if its input options are unchanged or omitted. ' +
-        'A run with other input options sets them aside.',
+        'A run with different input options sets the added items aside.',
     ],
     flags: [
       ...(['input', 'include', 'exclude', 'null', 'max-item-bytes', 'rehash'] as const),
@@ -258,7 +258,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     examples: [
       { line: 'flockstep add --input more-cases', what: 'each file below more-cases' },
       { line: 'flockstep add ::: fast slow ::: 4 5', what: 'four more pairs' },
-      { line: 'flockstep add --retry-failed', what: 'all failed items again' },
+      { line: 'flockstep add --retry-failed', what: 'retry all failed items' },
     ],
   },
 ];
@@ -340,7 +340,10 @@ export const COMMANDS: readonly CommandSpec[] = [
         line: 'flockstep explore --input seeds --coverage ./app-afl -- ./app-symcc {}',
         what: 'with SymCC',
       },
-      { line: 'flockstep explore --input seeds -- ./executor {} {out}', what: 'another executor' },
+      {
+        line: 'flockstep explore --input seeds -- ./executor {} {out}',
+        what: 'with a custom executor',
+      },
     ],
   },
   {
@@ -707,8 +710,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'at most one directory',
     summary: 'write an HTML report of a job: progress, failures, hosts, times, items',
     description: paragraphs(`
-      The file has each item’s name and last line of output, but no other output. If that line is a
-      JSON object, the file also has its first 24 fields. Results that are not current are listed as
+      The report contains each item’s name and last line of output, but no other output. If that line is a
+      JSON object, the report also contains its first 24 fields. Results that are not current are listed as
       "earlier", and not counted. An earlier report of the same name is
       replaced atomically. Like \`results\`, the command works while the job runs, and after
       .flockstep was removed.`),

@@ -130,7 +130,7 @@ export class DeclaredOwners {
         const made = owner.path === absolute ? path : owner.made.name;
         // With --name, a row from a different table can have the same name as the item that it
         // replaces. Allow that, with a notice.
-        if (isSameInput(owner, item)) return overwrite(made, `other values of ${name}`);
+        if (isSameInput(owner, item)) return overwrite(made, `different values of ${name}`);
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return overwrite(made, `${name}, which the inputs no longer include`);
         return {

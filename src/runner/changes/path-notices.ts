@@ -112,7 +112,7 @@ export const changedOutputText = (names: readonly string[]): string | null => {
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
-    `not compared, and changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +
+    `not compared, but changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +
     'it looks like output, which a rerun overwrites; declare output with --makes, and pass input to --with'
   );
 };

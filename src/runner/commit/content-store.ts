@@ -62,7 +62,7 @@ export class ContentStore {
     if (found !== 'durable')
       throw new FlockstepError(
         'E_STORE',
-        `${this.#files.hostPath(target)}: published, but cannot be read back`,
+        `${this.#files.hostPath(target)}: the file was written, but cannot be read back`,
       );
     this.#directories.noteName(target);
   }

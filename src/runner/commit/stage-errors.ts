@@ -22,7 +22,7 @@ export const lostOutput = (failedSync: FlockstepError): FlockstepError =>
 
 /** A worker could not write the long output of a command, which is not kept anywhere else. */
 export const lostSpool = (item: string, errno: string): FlockstepError =>
-  new FlockstepError('E_STORE', `write the output of item ${item} to its stage: ${errno}`, {
+  new FlockstepError('E_STORE', `cannot write the output of item ${item} to disk: ${errno}`, {
     details: { syncErrno: errno } satisfies DeclaredDetails,
   });
 

@@ -397,7 +397,7 @@ export class Explorer {
       const sound = before - findings();
       if (source === 'former-finding' && sound > 0)
         warn(
-          `findings that no longer fail with this build join the corpus: ${sound} of ${files.length}`,
+          `findings added to the corpus because they no longer fail with this build: ${sound} of ${files.length}`,
         );
       return true;
     } finally {

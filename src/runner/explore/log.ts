@@ -75,7 +75,7 @@ export const readEntry = async (
     throw damaged(ports, path, error.details.reason);
   });
   if (entry.epoch !== epoch || entry.number !== number)
-    throw damaged(ports, path, 'it belongs to another job or has another number');
+    throw damaged(ports, path, 'its job id or sequence number does not match its path');
   return entry;
 };
 

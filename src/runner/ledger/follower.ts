@@ -234,7 +234,7 @@ export class LedgerFollower {
 
   #gone(job: 'removed' | 'replaced'): FlockstepError {
     const place = this.#ports.directory.hostPath(layout.marker).slice(0, -layout.marker.length - 1);
-    const what = job === 'removed' ? 'was removed' : 'was replaced by another';
+    const what = job === 'removed' ? 'was removed' : 'was replaced by another job';
     return new FlockstepError('E_DIRECTORY', `the job in ${place} ${what}`, { details: { job } });
   }
 }

@@ -87,7 +87,8 @@ export class LateWrites {
     const names = fewNames([...this.suspects.values()].map(nameOf));
     this.ports.log.warn(
       DESPITE_QUIET,
-      `a write delayed by the outage may have changed the output of ${names}; rerun any that another host has finished`,
+      `a write delayed by the outage may have changed the output of ${names}; ` +
+        `rerun any of these items that another host has finished`,
     );
   }
 

@@ -274,7 +274,7 @@ export class AttemptOutcome {
   private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
-      ? 'the input is done (--max-interruptions)'
+      ? 'the input counts as done (--max-interruptions)'
       : 'the input runs again; allow more time, or a --timeout that fits into a run';
     this.warnOnce(
       'overrun',

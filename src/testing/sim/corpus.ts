@@ -152,7 +152,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     const bytes =
       seen ?? (await this.readWhenVisible(directory, path, isInput ? 0 : VISIBILITY_WAIT_MS));
     if (bytes === null)
-      return isInput ? { missing: `${path} is not there` } : { unseen: `content ${item.id}` };
+      return isInput ? { missing: `${path} does not exist` } : { unseen: `content ${item.id}` };
     const id = contentDigest(bytes);
     if (id !== item.id) return { changed: { name: item.name, id, bytes: bytes.length } };
     return { path: directory.hostPath(path) };

@@ -131,7 +131,7 @@ describe('outboxes', () => {
   it('inspect lists the outstanding calls in an outbox', async (context) => {
     const file = await lookedAt(context, segment(context, [session(false), posted]));
     assert.deepEqual([file.exitCode, file.kind], [0, 'outbox']);
-    assert.equal(file.headline, 'of rank-1 for calls to rank-0: 1 call without a known outcome');
+    assert.equal(file.headline, 'calls from rank-1 to rank-0: 1 call without a known outcome');
     golden(context, factsOf(file)['slot 3']);
   });
 

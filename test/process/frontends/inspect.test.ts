@@ -178,7 +178,7 @@ describe('registers', () => {
     writeFileSync(path, registerOf(4, 5));
     const { status, stdout } = await run(context, [path]);
     assert.equal(status, 0);
-    assert.match(stdout, /line 0 +sequence 4\n +line 1 +sequence 5\b.*current/);
+    assert.match(stdout, /line 0 +update 4\n +line 1 +update 5\b.*current/);
     golden(context, stdout);
   });
 

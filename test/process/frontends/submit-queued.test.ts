@@ -57,7 +57,7 @@ test('editing an input list after submit does not change what the nodes run, and
   run('echo first >list');
   await call(submit);
   run('echo second >list');
-  assert.match(await call(submit, 69), /other inputs/);
+  assert.match(await call(submit, 69), /different inputs/);
   run('begin 1');
   assert.equal(ran(), 'first');
 });

@@ -344,7 +344,7 @@ test('a queued rerun keeps old results visible, and submit closes an interrupted
   assert.equal(states(), '-\nup-to-date\n');
   assert.match(
     run(`flockstep submit ${line}`).stderr,
-    /one node is requested to end the interrupted rerun/,
+    /requesting one node to end the interrupted rerun/,
   );
   run('begin-listed 2; ! flockstep wait');
   assert.equal(run('flockstep results --all --columns status').stdout, 'failed\ndone\n');

@@ -148,7 +148,7 @@ test('the log reader reports damaged lines, ignores a torn last line and returns
     entry.kind === 'damaged' ? [`${entry.line} ${entry.reason}`] : [],
   );
   assert.equal(damaged.length, 4);
-  assert.equal(damaged[0], '4 not whole JSON');
+  assert.equal(damaged[0], '4 incomplete or invalid JSON');
   assert.match(damaged[1] ?? '', /^5 malformed/);
   assert.equal(damaged[2], '6 empty');
   assert.equal(damaged[3], '7 longer than any record');

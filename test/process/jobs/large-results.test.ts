@@ -28,7 +28,7 @@ test("results caches a large job's listing and reuses it until the job changes",
   const rows = names.map((name) => `${name}\tresult of ${name}\n`).join('');
   assert.equal(await ask('results out --columns input,last'), rows);
   assert.equal(await ask('results out --columns input,last'), rows);
-  assert.match(await ask(`inspect ${listing}`), /the rows of `results`/);
+  assert.match(await ask(`inspect ${listing}`), /cached `results` rows/);
   const derived = join(dirname(listing), 'summaries/0');
   const files = ['.jsonl', '.checkpoint'].map((end) =>
     join(derived, readdirSync(derived).find((name) => name.endsWith(end)) ?? end),

@@ -27,7 +27,7 @@ test('invalid input sources and item names are rejected before anything is store
     '--with ref=. --table sheet': /its own results/,
     '--with ref=/dev/null --table sheet': /device/,
     '--with ref= --table sheet': /NAME=PATH/,
-    '--with out=sheet --table sheet': /already has a meaning/,
+    '--with out=sheet --table sheet': /is already a placeholder/,
     '--with kind=sheet --table sheet': /a column already has that name/,
     '--with kind=sheet --from a': /a column already has that name/,
     '--from a --table sheet': /both have a column sample/,

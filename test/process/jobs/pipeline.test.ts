@@ -227,7 +227,7 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
     'run --quiet --from a --output b',
     'cat {}/n >>files; readlink {}/stdout >>placeholders; cp -r {}/. {out}',
   );
-  assert.match(ofFiles.stderr, /a has only a part of the standard output of 100000/);
+  assert.match(ofFiles.stderr, /a stored only part of the standard output of 100000/);
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
   assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
   // The pipe would hide a failure of `cat`.

@@ -83,7 +83,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'evidence that calls itself verified',
     ({ state }) => rewrite(state('evidence/1.0.json'), (record) => ({ ...record, verified: true })),
-    /evidence\/1\.0\.json verified with fewer than two clients/,
+    /evidence\/1\.0\.json a verified proof requires at least two clients/,
   ],
   [
     'evidence of a view that does not exist',

@@ -123,7 +123,7 @@ test("a map call is rerun when its value, its function, its version or an earlie
   assert.deepEqual(await centred([1, 2]), { result: [-3], notices: [], exitCode: 0 });
   const { result, notices } = await centred([1, 2]);
   assert.deepEqual([result, calls], [[-3], []]);
-  assert.match(notices[0] ?? '', /^map 1: 2 of 2 results were stored before/);
+  assert.match(notices[0] ?? '', /^map 1: 2 of 2 results were reused/);
   assert.deepEqual((await centred([1, 2, 3])).result, [-5]);
   assert.deepEqual(calls, ['double 3', 'centre']);
   await centred([1, 4]);

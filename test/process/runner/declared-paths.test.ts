@@ -172,7 +172,7 @@ test('an item owns its --makes path across runs, unless an edited table row take
   await fit(1);
   assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was created for /);
   await fit(3, ' --name {sample}');
-  assert.match((await fit(4, ' --name {sample}')).stderr, /created for other values of ann/);
+  assert.match((await fit(4, ' --name {sample}')).stderr, /created for different values of ann/);
   assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwritten/);
   assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwritten/);
 });

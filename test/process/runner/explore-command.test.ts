@@ -143,7 +143,7 @@ test(
 
     job.build('-O1', '-DFIXED');
     const again = await job.call(0, `${line} --json -- ./executor -v {}`);
-    assert.match(again.stderr, /measuring the corpus again\n[^]*join the corpus: 1 of 3\n/);
+    assert.match(again.stderr, /measuring the corpus again\n[^]*with this build: 1 of 3\n/);
     const { campaign, attempts, earlier } = reportIn(again);
     assert.deepEqual([attempts, earlier, campaign?.kept], [1, undefined, 4]);
     assert.equal(job.executions().at(-1), 'A 2 pruned', 'the input of the fixed crash is explored');

@@ -17,7 +17,7 @@ test('files excluded after a stop are set aside, and run once they are included 
   golden(t, preview.stderr);
   const narrowed = await project.run('--input in --exclude *.raw --masters 2');
   assert.deepEqual(outcomeOf(narrowed), [0, 'in/b']);
-  assert.match(narrowed.stderr, /all 2 items done.*\n +set aside: 2 open or failed items/);
+  assert.match(narrowed.stderr, /all 2 items done.*\n +set aside: 2 unfinished or failed items/);
   const retired = await project.ask(['gc', '--retire', '--yes']);
   assert.equal(retired.status, 69, 'items that are set aside keep the job from being retired');
   golden(t, retired.stderr);

@@ -27,7 +27,7 @@ const CAPACITY = 4096;
 const openFresh = async (test: TestContext): Promise<RealDirectory> =>
   openCoordinationDirectory(join(temporaryDirectory(test), 'd'), { create: true });
 
-it('createOnce fails in a retired directory that is still reachable through a stale name', async (test) => {
+it('createOnce fails in a directory renamed for deletion, even if its old path is still cached', async (test) => {
   const directory = await openFresh(test);
   await directory.makeDirectory('shard/segment');
   const create = (name: string) =>

@@ -89,8 +89,8 @@ test('open bugs that crash at the same line are listed together as possible dupl
     frames: [{ function: 'parse', file: '/src/app.c', line }, { function: `caller${at}` }],
   }));
   assert.deepEqual(list(bugs).match(/^\d{8}/gm), ['00000000', '22222222', '11111111']);
-  assert.deepEqual(list(bugs).match(/^one place:.*/gm), [
-    'one place:  00000000, 22222222 crash in parse (app.c:12), and may be one bug',
+  assert.deepEqual(list(bugs).match(/^same place:.*/gm), [
+    'same place: 00000000, 22222222 crash in parse (app.c:12), and may be one bug',
   ]);
 });
 

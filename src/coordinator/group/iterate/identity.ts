@@ -49,7 +49,7 @@ export const differingParts = (own: Identity, other: Identity): Part[] =>
  */
 export const differenceOf = (own: Identity, other: Identity): string | null =>
   differingParts(own, other)
-    .map((part) => `another ${PART_NAMES[part]}`)
+    .map((part) => `a different ${PART_NAMES[part]}`)
     .join(' and ') || null;
 
 /**

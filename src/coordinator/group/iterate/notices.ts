@@ -31,7 +31,7 @@ const changesOfFirst = (own: Identity, stored: Identity): string => {
   if (now === undefined || before === undefined) return '';
   const changes = [...new Set([...now, ...before].map(({ name }) => name))].flatMap((name) => {
     const [here, there] = [now, before].map((parts) => parts.find((part) => part.name === name));
-    if (here === undefined) return `${name} is gone`;
+    if (here === undefined) return `${name} was removed`;
     if (there === undefined) return `${name} is new`;
     return here.digest === there.digest ? [] : `${name} differs`;
   });

@@ -127,7 +127,7 @@ export class NamedLocks {
     const cause =
       token === null
         ? `${describeRosterMember(current, rootId)}, which grants locks, has not answered`
-        : 'it was held; `flockstep status` shows the holder';
+        : 'it was already held; `flockstep status` shows the holder';
     return groupFailure('deadline', `${describeLock(name)} was not acquired in time: ${cause}`);
   }
 

@@ -167,7 +167,7 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   if (!isDeepStrictEqual(representatives, topology.representatives))
     found.push(
       `representatives are ${listed(representatives)}, ` +
-        `the lowest rank of each client is ${listed(topology.representatives)}`,
+        `but the lowest ranks on the clients are ${listed(topology.representatives)}`,
     );
   if (record.clients !== topology.representatives.length)
     found.push(
@@ -185,7 +185,9 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
     if (injected || client === '' || kernel === '') continue;
     const known = kernels.get(client) ?? kernel;
     if (known !== kernel)
-      found.push(`member ${rank} has kernel ${kernel}, its client has ${known}`);
+      found.push(
+        `member ${rank} has kernel ${kernel}, but another member on the same client has ${known}`,
+      );
     kernels.set(client, known);
   }
   return found;
@@ -233,18 +235,23 @@ const countFindings = (record: Evidence, expected: Counts): string[] =>
 const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const { holders, counts, phases } = expectedProofOf(record, topology);
   const found = countFindings(record, counts);
-  if (!record.clean) found.push('verified, but not clean');
-  if (record.scope !== 'cross-client-files-v1') found.push(`verified with scope ${record.scope}`);
-  if (topology.representatives.length < 2) found.push('verified with fewer than two clients');
+  if (!record.clean) found.push('the proof is marked as both verified and failed');
+  if (record.scope !== 'cross-client-files-v1')
+    found.push(`a verified proof cannot have scope ${record.scope}`);
+  if (topology.representatives.length < 2)
+    found.push('a verified proof requires at least two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
     found.push(`holders are ${listed(holders)}, but expected all clients or the scheduled subset`);
   if (!record.members.every(({ client }) => isClient(client)))
-    found.push('verified with a member that has no client');
+    found.push('a verified proof requires a client id for every member');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
-    found.push(`verified with ways ${listed(record.ways)}`);
+    found.push(
+      `a verified proof requires one or more distinct read methods, not ${listed(record.ways)}`,
+    );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
-  if (missing.length > 0) found.push(`verified without the local probes ${listed(missing)}`);
-  if (record.error !== '') found.push('verified with an error');
+  if (missing.length > 0)
+    found.push(`the proof is marked as verified, but lacks the local checks ${listed(missing)}`);
+  if (record.error !== '') found.push('the proof is marked as verified, but records an error');
   found.push(...phaseFindings(record, phases));
   if (record.members.length === 0 || BigInt(record.generation) > GENERATION_MAX) return found;
   const transcript = proofTranscript({
@@ -256,7 +263,9 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
     lock: record.lock,
   });
   if (record.transcript !== transcript)
-    found.push(`transcript is ${record.transcript || 'empty'}, the record yields ${transcript}`);
+    found.push(
+      `transcript is ${record.transcript || 'empty'}, but the record's contents hash to ${transcript}`,
+    );
   return found;
 };
 
@@ -265,23 +274,27 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
  */
 const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, NO_COUNTS);
-  if (record.scope !== 'same-client-v1') found.push(`one client with scope ${record.scope}`);
+  if (record.scope !== 'same-client-v1')
+    found.push(`a single-client proof cannot have scope ${record.scope}`);
   if (topology.representatives.length !== 1)
-    found.push(`clean and unverified with ${topology.representatives.length} clients`);
-  if (record.ways.length > 0) found.push(`unverified with ways ${listed(record.ways)}`);
-  if (record.transcript !== '') found.push('unverified with a transcript');
-  if (record.error !== '') found.push('clean with an error');
+    found.push(
+      `a proof with ${topology.representatives.length} clients must be marked as verified or failed`,
+    );
+  if (record.ways.length > 0)
+    found.push(`an unverified proof cannot have read methods, but lists ${listed(record.ways)}`);
+  if (record.transcript !== '') found.push('an unverified proof cannot have a transcript digest');
+  if (record.error !== '') found.push('the proof is marked as error-free, but records an error');
   return [...found, ...phaseFindings(record, [MEMBERSHIP])];
 };
 
 const failedFindings = (record: Evidence, topology: Topology): string[] => {
   const { counts: limits, phases } = expectedProofOf(record, topology);
   const found = COUNT_NAMES.filter((name) => record.counts[name] > limits[name]).map(
-    (name) => `${name} is ${record.counts[name]}, at most ${limits[name]} are possible`,
+    (name) => `${name} is ${record.counts[name]}, but at most ${limits[name]} are possible`,
   );
-  if (record.scope !== 'none') found.push(`failed with scope ${record.scope}`);
-  if (record.transcript !== '') found.push('failed with a transcript');
-  if (record.error === '') found.push('failed without an error');
+  if (record.scope !== 'none') found.push(`a failed proof cannot have scope ${record.scope}`);
+  if (record.transcript !== '') found.push('a failed proof cannot have a transcript digest');
+  if (record.error === '') found.push('the proof is marked as failed, but records no error');
   const reached = record.phases.length;
   // If a proof failed in its first phase, the masters never agreed on the members and their
   // clients, so there is nothing to check the phases against.

@@ -49,7 +49,7 @@ const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   return fact(
     'session',
     `${record.session} of ${record.requester}: ${plural(slots.length, 'slot')} (${states}), ` +
-      `${plural(cachedBytes, 'byte')} of replies kept${record.dead ? ', answers retries only' : ''}`,
+      `${plural(cachedBytes, 'byte')} of cached replies${record.dead ? ', answers retries only' : ''}`,
   );
 };
 
@@ -77,12 +77,14 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
 
 const recoveryFindings = (recovery: JournalRecovery): string[] => {
   if (recovery.kind === 'refused')
-    return [`a replier cannot recover from this journal: ${recovery.reason}`];
+    return [`this call journal cannot be recovered: ${recovery.reason}`];
   const { damaged, lostSessions, lostClients } = recovery.report;
   return [
     ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),
-    ...(lostSessions.length === 0 ? [] : [`lost with it: session ${lostSessions.join(', ')}`]),
-    ...(lostClients.length === 0 ? [] : [`lost with it: client ${lostClients.join(', ')}`]),
+    ...(lostSessions.length === 0
+      ? []
+      : [`lost to the damage: session ${lostSessions.join(', ')}`]),
+    ...(lostClients.length === 0 ? [] : [`lost to the damage: client ${lostClients.join(', ')}`]),
   ];
 };
 
@@ -99,11 +101,11 @@ export const describeJournal = (bytes: Uint8Array): Description => {
   const recovery = recover({ lines, isCut }, { life: U32_MAX, reduce: keepState });
   const facts = linesFacts(lines, isCut);
   const findings = recoveryFindings(recovery);
-  if (recovery.kind === 'refused') return { headline: 'of a replier', facts, findings };
+  if (recovery.kind === 'refused') return { headline: 'incoming calls', facts, findings };
   const { table, position } = recovery;
   return {
     headline:
-      `of a replier, up to commit ${position.number}: ` +
+      `incoming calls, up to commit ${position.number}: ` +
       `${plural(table.clients.size, 'client')}, ${plural(table.sessions.size, 'session')}`,
     facts: [...facts, ...tableFacts(table)],
     findings,
@@ -115,7 +117,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
   // Damaged lines are skipped here, because `recoverOutbox` reports them.
   const last = lines.map(parseJson).findLast((line) => isCallOutboxSession(line));
   const { epoch = '', from: endpoint = '', to: peer = '' } = last ?? {};
-  const whose = last === undefined ? 'of a requester' : `of ${endpoint} for calls to ${peer}`;
+  const whose = last === undefined ? 'outgoing calls' : `calls from ${endpoint} to ${peer}`;
   const facts = linesFacts(lines, isCut);
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
@@ -126,7 +128,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
         recovered.reason === ''
           ? []
           : [
-              `a requester would restart from scratch and lose the outcomes of its calls: ${recovered.reason}`,
+              `the caller would restart from scratch and lose the outcomes of its calls: ${recovered.reason}`,
             ],
     };
   const { record, out } = recovered;

@@ -87,13 +87,15 @@ const workFindings = (call: Call): string[] => {
   if (!named.ok) return [];
   return workDigestOf(call, named.principal) === call.workDigest
     ? []
-    : ['the work digest does not match the steps and principal: a replier answers GARBAGE_ARGS'];
+    : [
+        'the work digest does not match the steps and the caller, so the call would be rejected (GARBAGE_ARGS)',
+      ];
 };
 
 const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext): Fact => {
   if (verifier.flavor === VERIFIER.NONE) return fact('verifier', 'none');
   const name =
-    verifier.flavor === VERIFIER.HMAC ? 'HMAC-SHA256' : `of flavor ${verifier.flavor}, unsupported`;
+    verifier.flavor === VERIFIER.HMAC ? 'HMAC-SHA256' : `unsupported type ${verifier.flavor}`;
   return fact(
     'verifier',
     clusterKey === null ? `${name}, not checked: requires --cluster-key` : `${name}, checked`,
@@ -104,12 +106,12 @@ const verifierFact = ({ verifier }: Call | Reply, { clusterKey }: InspectContext
 const verifierFindings = (envelope: Call | Reply, { clusterKey }: InspectContext): string[] =>
   clusterKey === null || isVerified(envelope, clusterKey)
     ? []
-    : ['its verifier does not match this cluster key'];
+    : ['its verifier (signature) does not match this cluster key'];
 
 const requestText = (call: Call): string => {
   const names = call.steps.map(({ step }) => step).filter((step) => step !== 'sequence');
-  if (call.procedure === PROCEDURE_NULL) return 'for a sign of life';
-  return names.length === 0 ? 'for nothing: the header alone' : `for ${names.join(', ')}`;
+  if (call.procedure === PROCEDURE_NULL) return 'for a ping reply';
+  return names.length === 0 ? 'for an acknowledgement only' : `for ${names.join(', ')}`;
 };
 
 const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact => {
@@ -140,8 +142,8 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       header &&
         fact(
           'slots in use',
-          `up to ${header.highest}; resize generation ${header.acknowledgedGeneration} was seen; ` +
-            `the reply is ${header.cacheThis ? 'to be kept' : 'not needed again'}`,
+          `up to ${header.highest}; slot limit change ${header.acknowledgedGeneration} acknowledged; ` +
+            `the reply is ${header.cacheThis ? 'cached for retries' : 'not cached'}`,
         ),
       fact('xid', String(call.xid)),
       programFact(call),
@@ -149,7 +151,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
         'principal',
         named.ok
           ? `${named.principal.id}, groups ${named.principal.groups.join(', ') || '(none)'}`
-          : `none: a replier answers AUTH_ERROR ${authName(named.status)}`,
+          : `none: the call would be rejected with AUTH_ERROR ${authName(named.status)}`,
       ),
       verifierFact(call, context),
       ...call.steps.map(stepFact),
@@ -206,10 +208,10 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
         fact(
           'slots',
           `up to ${header.highest} may be used, the target is ${header.target}, ` +
-            `resize generation ${header.resizeGeneration}`,
+            `as of slot limit change ${header.resizeGeneration}`,
         ),
       fact('xid', String(reply.xid)),
-      fact('life', `${reply.life} of the replier`),
+      fact('life', `generation ${reply.life} of the replying process's journal`),
       verifierFact(reply, context),
       ...(body?.results ?? []).map(resultFact),
       fact(
@@ -220,7 +222,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     findings: [
       ...(reply.body !== null && body === null ? ['its body is not a valid reply body'] : []),
       ...((reply.denied === null) === (reply.accepted === null)
-        ? ['it must be either denied or accepted']
+        ? ['a reply must be marked as either denied or accepted']
         : []),
       ...verifierFindings(reply, context),
       ...nameFindings(context, header),
@@ -252,7 +254,8 @@ const announcedBy = (
 
 /** Describes one RPC message that a master's state file contains or refers to. */
 const announcementFact = (announced: Announcement | null, context: InspectContext): Fact => {
-  if (announced === null) return fact('rings', 'nobody: the announcement is malformed');
+  if (announced === null)
+    return fact('rings', 'unknown recipient: the call notification is malformed');
   const { peer, kind, name, text } = announced;
   const head = `${peer}: ${kind} ${name}`;
   if (text === null) return fact('rings', `${head}, in a file`);
@@ -262,10 +265,8 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
       ? describeOpened(parseSealedCall(text), describeCall, within)
       : describeOpened(parseSealedReply(text), describeReply, within);
   if (typeof description === 'string')
-    return fact('rings', `${head}, inside but damaged: ${description}`);
-  const problems = (description.findings ?? [])
-    .map((finding) => `; DOES NOT HOLD: ${finding}`)
-    .join('');
+    return fact('rings', `${head}, stored inline but damaged: ${description}`);
+  const problems = (description.findings ?? []).map((finding) => `; INVALID: ${finding}`).join('');
   return fact('rings', `${head}: ${description.headline}${problems}`);
 };
 

@@ -76,7 +76,7 @@ export const progressSection = (
   );
   const draw = (charts: TimeCharts): void => {
     charts.add(ended, {
-      label: `Finished items: ${plural(totals.done, 'item')} done and ${totals.failed} failed in the end.`,
+      label: `Finished items: ${plural(totals.done, 'item')} done and ${totals.failed} failed in total.`,
       height: 220,
       data: [at, [...progress.done], [...progress.failed]],
       options: countOptions(
@@ -128,7 +128,7 @@ export const coverageSection = (
   const steps = { paths: uPlot.paths.stepped?.({ align: 1 }) as uPlot.Series.PathBuilder };
   const draw = (charts: TimeCharts): void => {
     charts.add(chart, {
-      label: `Coverage over time: ${summary} in the end.`,
+      label: `Coverage over time: ${summary} in total.`,
       height: 220,
       data: [at.map((moment) => moment / 1000), edges, findings],
       options: countOptions(

@@ -15,10 +15,10 @@ import { sealedRecordRow, type InspectorRow } from './rows.ts';
 
 export const ALLOCATION_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('submission', SUBMISSION, RECORD_BYTES_MAX, (submission) => ({
-    headline: `number ${submission.number}: ${submission.system} jobs called ${submission.name}`,
+    headline: `number ${submission.number}: ${submission.system} batch jobs named ${submission.name}`,
     facts: [
       fact('options', shellWords(submission.options)),
-      fact('replacements', `at most ${submission.replacementsMax} of each`),
+      fact('replacements', `at most ${submission.replacementsMax} per node`),
     ],
   })),
   sealedRecordRow('end of an allocation', ALLOCATION_END, RECORD_BYTES_MAX, (end) => ({

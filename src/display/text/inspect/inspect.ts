@@ -172,7 +172,7 @@ const unknownText = (schema: string): string => {
   const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
     ? `is not a record that can be inspected: its schema is ${schema}`
-    : `unknown version: its schema is ${schema}, this program reads ${known}`;
+    : `unknown version: its schema is ${schema}, but this release reads ${known}`;
 };
 
 const described = (
@@ -248,17 +248,29 @@ export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection 
   return inspectRecord(bytes, schema, row, context);
 };
 
+/** How the text output shows the kinds and fact names that `--json` must keep for compatibility. */
+const LABELS: ReadonlyMap<string, string> = new Map([
+  ['begun by', 'started by'],
+  ['carrier', 'writing'],
+  ['its word', 'barrier'],
+  ['life', 'journal'],
+  ['life of a journal', 'journal generation'],
+  ['made so far', 'created'],
+  ['mark', 'directory marker'],
+  ['rings', 'notifies'],
+]);
+
+const labelOf = (name: string): string => LABELS.get(name) ?? name;
+
 /** The headline, the aligned facts and the findings. Ends with a newline. */
 export const formatInspection = (path: string, inspection: Inspection): string => {
-  const { kind, headline, facts, findings, verdict: intact = 'holds' } = inspection;
-  const width = Math.max(6, ...facts.map(({ name }) => name.length)) + 2;
+  const { kind, headline, facts, findings, verdict: intact = 'the record is valid' } = inspection;
+  const width = Math.max(6, ...facts.map(({ name }) => labelOf(name).length)) + 2;
   const verdict =
-    findings.length === 0
-      ? [`  ${intact}`]
-      : findings.map((finding) => `  DOES NOT HOLD: ${finding}`);
+    findings.length === 0 ? [`  ${intact}`] : findings.map((finding) => `  INVALID: ${finding}`);
   return [
-    `${printable(path)}: ${kind}: ${headline}`,
-    ...facts.map(({ name, text }) => `  ${name.padEnd(width)}${text}`),
+    `${printable(path)}: ${labelOf(kind)}: ${headline}`,
+    ...facts.map(({ name, text }) => `  ${labelOf(name).padEnd(width)}${text}`),
     ...verdict,
     '',
   ].join('\n');

@@ -50,7 +50,7 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
-    headline: `one of ${plural(ranks.masters, 'master')}`,
+    headline: `status from one of ${plural(ranks.masters, 'master')}`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
     ),
@@ -105,7 +105,7 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   const { shards, sha256 } = opened.value;
   if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not match';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
-  return { headline: `the rows of \`results\` after ${plural(transactions, 'transaction')}` };
+  return { headline: `cached \`results\` rows as of ${plural(transactions, 'transaction')}` };
 };
 
 /**
@@ -133,7 +133,7 @@ export const describeNotes = (bytes: Uint8Array): Description => {
   const { whole, facts, findings } = parseAppendOnly<Note>(bytes, isNote);
   const last = whole.at(-1);
   return {
-    headline: `notes of a master: ${plural(whole.length, 'note')}`,
+    headline: `event log of a master: ${plural(whole.length, 'event')}`,
     facts: [...facts, last !== undefined && fact('last', last.text)],
     findings,
   };
@@ -142,7 +142,7 @@ export const describeNotes = (bytes: Uint8Array): Description => {
 const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 
 const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
-  contentDigest(bytes) === digest ? [] : ['its name is not the digest of its content'];
+  contentDigest(bytes) === digest ? [] : ['its file name does not match its checksum'];
 
 /** Describes a file that has no schema. Returns null if it is not a flockstep file. */
 export const describeSchemaless = (
@@ -152,7 +152,7 @@ export const describeSchemaless = (
   const text = bytes.length > 4096 ? '' : decodeFileText(bytes);
   const identity = CLUSTER_LOCK.exec(text)?.[1];
   if (identity !== undefined) {
-    const headline = `of the job whose lock has the identity ${short(identity)}`;
+    const headline = `lock file with id ${short(identity)}`;
     return { kind: 'cluster lock', description: { headline } };
   }
   if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {

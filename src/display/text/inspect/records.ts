@@ -73,9 +73,9 @@ const operationText = (operation: Transaction['operations'][number]): string => 
   if (operation.kind === 'roll') return `continues in ${operation.segment}`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
-    const part = share === undefined ? '' : ` in share ${share.rank} of ${share.size}`;
+    const part = share === undefined ? '' : ` in partition ${share.rank} of ${share.size}`;
     const phases = operation.pending === true ? 'finished and pending' : 'finished';
-    return `the ${phases} items of selection ${from}${part}, except ${except.length}`;
+    return `the ${phases} items of selection ${from}${part}, with ${plural(except.length, 'exception')}`;
   }
   if (operation.kind === 'applied') return `the requests up to number ${operation.position}`;
   return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;
@@ -83,11 +83,11 @@ const operationText = (operation: Transaction['operations'][number]): string => 
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
-  return signal === null ? `exit status ${exitStatus}` : `ended by ${signal}`;
+  return signal === null ? `exit status ${exitStatus}` : `killed by ${signal}`;
 };
 
 const lineText = (line: LineReading): string => {
-  if (line.kind === 'frame') return `sequence ${line.frame.sequence}`;
+  if (line.kind === 'frame') return `update ${line.frame.sequence}`;
   return line.kind === 'blank' ? 'not written yet' : `damaged: ${line.reason}`;
 };
 
@@ -97,8 +97,12 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     fact('incarnation', frame.incarnation),
     fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
     fact('heartbeat', String(frame.heartbeat)),
-    fact('carrier', `uses ${frame.carrier.uses}, sees ${frame.carrier.sees}`),
-    word && fact('its word', `phase ${word.phase} of exchange ${short(word.token)}`),
+    fact(
+      'carrier',
+      `write mode: ${frame.carrier.uses}; visibility of other masters' writes: ${frame.carrier.sees}`,
+    ),
+    word &&
+      fact('its word', `message sent for phase ${word.phase} of exchange ${short(word.token)}`),
     decision &&
       fact(
         'decision',
@@ -107,10 +111,10 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     work &&
       fact(
         'work',
-        `${work.idle ? 'idle' : `${work.active} under way`}, ` +
+        `${work.idle ? 'idle' : `${work.active} in progress`}, ` +
           `${work.attempts} attempts, ${work.published} published, ${work.failed} failed`,
       ),
-    probe && fact('end', `root says ${probe.verdict}`),
+    probe && fact('end', `the root master's check for remaining work: ${probe.verdict}`),
     vote && fact('vote', `${vote.idle ? 'idle' : 'busy'}${vote.committed ? ', committed' : ''}`),
     renewal && fact('renewal', 'requested'),
     stop && fact('stop', `asked to ${stop.kind}`),
@@ -124,9 +128,9 @@ const describeFrame = (frame: Frame, context: InspectContext): Description => {
   const matchesName =
     !/^[0-9]+\.json$/.test(context.name) || context.name === `${frame.sequence}.json`;
   return {
-    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
+    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle} (update ${frame.sequence})`,
     facts: frameFacts(frame, context),
-    findings: matchesName ? [] : ['its file name has a different sequence number'],
+    findings: matchesName ? [] : ['its file name does not match its update number'],
   };
 };
 
@@ -146,7 +150,8 @@ export const describeRegister = (
     decodeLine(bytes.subarray(index * capacity, (index + 1) * capacity)),
   ) as [LineReading, LineReading];
   const current = chooseNewestLine(...lines);
-  if (current.kind === 'damaged') return `neither line is intact: ${current.reason}`;
+  if (current.kind === 'damaged')
+    return `both copies of the record are unreadable: ${current.reason}`;
   const lineFacts = lines.map((line, index) =>
     fact(
       `line ${index}`,
@@ -154,32 +159,39 @@ export const describeRegister = (
     ),
   );
   if (current.kind === 'blank')
-    return { headline: 'a register that nobody has written yet', facts: lineFacts };
+    return { headline: 'a heartbeat file that has not been written yet', facts: lineFacts };
   const { frame } = current;
   const matchesName =
     !/^[0-9a-f]{32}\.json$/.test(context.name) || context.name === `${frame.incarnation}.json`;
   return {
-    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle}, sequence ${frame.sequence}`,
+    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle} (update ${frame.sequence})`,
     facts: [...lineFacts, ...frameFacts(frame, context)],
     findings: [
       ...(matchesName ? [] : ['its file name belongs to another master']),
-      ...(lines[frame.sequence % 2] === current ? [] : ['its current frame is in the wrong line']),
+      ...(lines[frame.sequence % 2] === current ? [] : ['its latest update is on the wrong line']),
     ],
   };
 };
 
 export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = parseLatestRecord(bytes, OVERVIEW);
-  if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
+  if (latest?.ok !== true)
+    return `both copies of the record are unreadable: ${latest?.reason ?? 'not written yet'}`;
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
-    headline: `view ${view} as its root sees it, sequence ${sequence}`,
+    headline: `job progress reported by the root master (view ${view}, update ${sequence})`,
     facts: [
-      fact('items', `${done + committing} done, ${failed} failed, ${leased} taken of ${items}`),
-      fact('rate', `${recent.ended} in the last ${Math.round(recent.ms / 1000)} s`),
+      fact(
+        'items',
+        `${done + committing} done, ${failed} failed, ${leased} claimed, ${items} in total`,
+      ),
+      fact('rate', `${recent.ended} finished in the last ${Math.round(recent.ms / 1000)} s`),
       ...members.map(({ lifecycle, silentMs, held }, rank) =>
-        fact(`master ${rank}`, `${lifecycle}, has ${held}, silent for ${silentMs} ms`),
+        fact(
+          `master ${rank}`,
+          `${lifecycle}, holds ${plural(held, 'item')}, last heartbeat ${silentMs} ms ago`,
+        ),
       ),
     ],
   };
@@ -188,14 +200,15 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
 /** Describes the register of a process that proves the lock. */
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
   const latest = parseLatestRecord(bytes, PROOF);
-  if (latest?.ok !== true) return `neither line is intact: ${latest?.reason ?? 'not written yet'}`;
+  if (latest?.ok !== true)
+    return `both copies of the record are unreadable: ${latest?.reason ?? 'not written yet'}`;
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const word = words.at(-1);
   return {
-    headline: `the process that proves the lock for ${rankText(rank)} in view ${view}, sequence ${sequence}`,
+    headline: `progress of the lock proof (${rankText(rank)}, view ${view}, update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('its word', `up to phase ${word.phase}`),
+      word !== undefined && fact('its word', `messages sent up to phase ${word.phase}`),
       verdict &&
         fact(
           'verdict',
@@ -212,13 +225,13 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
 
 export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
-    headline: `a master of run ${roster.run} arrived on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
+    headline: `a master of run ${roster.run} started on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
     facts: [
       fact('incarnation', roster.incarnation),
       fact('process', `${roster.pid} on ${roster.host}`),
-      fact('job', roster.epoch === '' ? 'whatever the directory holds' : roster.epoch),
+      fact('job', roster.epoch === '' ? 'not specified (no --epoch)' : roster.epoch),
       fact('options', `digest ${short(roster.configuration)}`),
-      fact('register', `lines of ${roster.capacity} bytes`),
+      fact('register', `heartbeat file with ${roster.capacity} bytes per line`),
       roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   })),
@@ -230,7 +243,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('job', view.epoch),
         fact(
           'previous',
-          view.previous === '' ? 'none: the first view' : `view of digest ${short(view.previous)}`,
+          view.previous === ''
+            ? 'none: the first view'
+            : `view with digest ${short(view.previous)}`,
         ),
         ...view.members.map((member) =>
           fact(
@@ -251,7 +266,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       abort.failedGeneration !== '0' && fact('proof', `renewal ${abort.failedGeneration} failed`),
       fact('more', `flockstep explain ${abort.code}`),
     ],
-    verdict: 'the record is intact: the run FAILED',
+    verdict: 'the record is intact, but the run FAILED',
   })),
   sealedRecordRow('job', JOB, RECORD_BYTES_MAX, (job) => ({
     headline: `${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`,
@@ -259,7 +274,10 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       fact('job', job.epoch),
       fact('options', `digest ${short(job.configuration)}`),
       fact('begun by', job.incarnation),
-      fact('an item is', job.items === 'named' ? 'a name and its content' : 'a content'),
+      fact(
+        'an item is',
+        job.items === 'named' ? 'identified by name and content' : 'identified by content',
+      ),
     ],
   })),
   sealedRecordRow('retired results', RETIRED_RESULTS, INSPECT_BYTES_MAX, ({ epoch, current }) => ({
@@ -267,19 +285,19 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
-    headline: `of selection ${selection}`,
+    headline: `files read for selection ${selection}`,
     facts: files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
-    headline: `of selection ${selection}, ${plural(count, 'item')}`,
+    headline: `${plural(count, 'item')} in selection ${selection}`,
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
-    headline: 'for `status`',
+    headline: 'saved for display by `flockstep status`',
     facts: [fact('line', line.text), fact('directory', line.directory)],
   })),
   sealedRecordRow('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
-    headline: `${revision.round}, ${revision.rerun === null ? 'what is left' : `${revision.rerun} items again`}`,
+    headline: `${revision.round}, ${revision.rerun === null ? 'remaining items' : `reruns ${revision.rerun} items`}`,
     facts: [
       fact('job', revision.epoch),
       fact('command', revision.command),
@@ -293,7 +311,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       ...roots
         .slice(0, ITEMS_SHOWN)
         .map(({ origin, path, selection }) =>
-          fact('root', `${path}, as ${origin}/, last named in selection ${selection}`),
+          fact('root', `${path}, as ${origin}/, last used in selection ${selection}`),
         ),
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
     ],
@@ -331,7 +349,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     }),
   ),
   sealedRecordRow('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
-    headline: kept === undefined ? plural(items.length, 'item') : 'calls that were done',
+    headline:
+      kept === undefined ? plural(items.length, 'item') : 'calls that had already completed',
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
@@ -342,19 +361,21 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('job', epoch),
         fact(
           'timing',
-          `up to ${configuration.jitterFraction} of it later, ` +
-            `at most ${configuration.maximumIntervalSeconds} s, deadline ${configuration.timeoutSeconds} s`,
+          `random delay of up to ${configuration.jitterFraction} times the interval, ` +
+            `longest interval ${configuration.maximumIntervalSeconds} s, timeout ${configuration.timeoutSeconds} s`,
         ),
         fact('fingerprint', fingerprint),
       ],
       findings: [
-        ...(fingerprint === configuration.fingerprint ? [] : ['its two fingerprints differ']),
-        ...(epoch === configuration.epoch ? [] : ['its two epochs differ']),
+        ...(fingerprint === configuration.fingerprint
+          ? []
+          : ['its fingerprint does not match its configuration']),
+        ...(epoch === configuration.epoch ? [] : ['its epoch does not match its configuration']),
       ],
     };
   }),
   sealedRecordRow('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
-    headline: `number ${nonce.sequence} of a lock test`,
+    headline: `random value ${nonce.sequence} written during a lock test`,
     facts: [fact('nonce', nonce.nonce)],
   })),
   sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
@@ -367,7 +388,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('written in', `view ${transaction.view} by ${transaction.incarnation}`),
         fact(
           'previous',
-          transaction.previous === '' ? 'none: the first' : `digest ${short(transaction.previous)}`,
+          transaction.previous === ''
+            ? 'none: the first transaction'
+            : `digest ${short(transaction.previous)}`,
         ),
         ...operations
           .slice(0, ITEMS_SHOWN)
@@ -389,10 +412,10 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const verdict = evidence.verified
       ? `the lock was verified across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
       : evidence.clean
-        ? 'one client, nothing to prove'
+        ? 'no lock proof is needed with a single client'
         : 'the proof failed';
     const described = {
-      headline: `generation ${evidence.generation} of view ${evidence.view}: ${verdict}`,
+      headline: `lock proof ${evidence.generation} of view ${evidence.view}: ${verdict}`,
       facts: [
         evidence.error !== '' && fact('error', evidence.error),
         fact('job', evidence.epoch),
@@ -405,21 +428,21 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         ),
         fact('took', duration(evidence.elapsedMs / 1000)),
         ...evidence.members.map(({ rank, host, kernel, mount }) =>
-          fact(`rank ${rank}`, `${host}, kernel ${kernel}, ${mount.type} of ${mount.source}`),
+          fact(`rank ${rank}`, `${host}, kernel ${kernel}, ${mount.type} mount of ${mount.source}`),
         ),
         fact('transcript', evidence.transcript === '' ? '(none)' : evidence.transcript),
       ],
       findings: verifyEvidence(evidence),
     };
     if (evidence.clean) return described;
-    return { ...described, verdict: 'the record is intact: the lock was NOT proved' };
+    return { ...described, verdict: 'the record is intact, but the lock was NOT proved' };
   }),
   sealedRecordRow(
     'delays of a proof',
     PROOF_DELAYS,
     RECORD_BYTES_MAX,
     ({ view, generation, delays }) => ({
-      headline: `generation ${generation} of view ${view}, on the clock of rank 0`,
+      headline: `lock proof ${generation} of view ${view}, as timed by rank 0`,
       facts: delays.map(({ holder, reader, ms }) =>
         fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
       ),
@@ -446,15 +469,15 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('result', RESULT, RESULT_BYTES_MAX, (result, context) => ({
-    headline: `of item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
+    headline: `item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
     facts: [
       fact('job', result.epoch),
       fact('token', String(result.token)),
       fact('took', duration(result.durationMs / 1000)),
       fact(
         'output',
-        `${plural(result.stdout.bytes, 'byte')}${result.stdout.truncated ? ', its beginning kept' : ''}; ` +
-          `${plural(result.stderr.bytes, 'byte')} of errors`,
+        `${plural(result.stdout.bytes, 'byte')}${result.stdout.truncated ? ' (truncated)' : ''}; ` +
+          `${plural(result.stderr.bytes, 'byte')} of stderr`,
       ),
       ...result.files
         .slice(0, ITEMS_SHOWN)

@@ -187,7 +187,7 @@ const printAsText = async (entries: AsyncIterable<Entry>): Promise<Found> => {
       await printData(`${closeLine()}${remarks}--- ${describeOutcome(entry)}\n`);
     } else
       await printData(
-        `${closeLine()}--- no end recorded: it is still running, or its master was killed\n`,
+        `${closeLine()}--- no end recorded: the command is still running, or its master was killed\n`,
       );
   }
   return { items, damaged };

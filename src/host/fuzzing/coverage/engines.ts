@@ -34,7 +34,9 @@ export const warnAboutSymccVariables = (
 ): void => {
   if (engine !== 'symcc') return;
   if (inheritsNoSymbolicInput())
-    warn('SYMCC_NO_SYMBOLIC_INPUT is ignored, because SymCC would write no children with it');
+    warn(
+      'SYMCC_NO_SYMBOLIC_INPUT is ignored, because SymCC would write no children if it were set',
+    );
   if (!prunes && (process.env['SYMCC_AFL_COVERAGE_MAP'] ?? '') !== '')
     warn(
       'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches in that file, ' +

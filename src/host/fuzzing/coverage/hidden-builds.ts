@@ -20,7 +20,7 @@ export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promis
     if (INTERPRETER.test(name) || (await readMagicBytes(file)).startsWith('#!'))
       warnings.push(
         `${option}: ` +
-          `the build that ${printable(name)} starts is not compared between runs, so a rebuild goes unnoticed; ` +
+          `the binary started by ${printable(name)} is not checked for changes, so a rebuild goes unnoticed; ` +
           `name the build itself, as in ${option} 'env NAME=VALUE ./build {}'`,
       );
   }

@@ -81,7 +81,7 @@ const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   if (mayHaveRowNames(header, rows))
     refuse(
       header.line,
-      'each row has one separator more than this header: add one at the start of the header ' +
+      'each row has one more separator than this header: add one at the start of the header ' +
         'if the rows begin with row names, as from R, and otherwise at its end',
     );
 };
@@ -185,7 +185,7 @@ export const checkNames = (names: readonly string[], line: number): void => {
     if (name === ITEM_NUMBER)
       refuse(
         line,
-        `no column may be called ${quoteCell(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
+        `a column cannot be named ${quoteCell(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
       );
     if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
       refuse(line, `${quoteCell(name)} cannot be the name of a column`);

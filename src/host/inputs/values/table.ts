@@ -88,7 +88,7 @@ const unusualValuesOf = (rows: readonly InputTableRow[]): string[] => {
     ...(wide
       ? [
           `line ${wide.line} has a value to the right of the last column; ` +
-            `only such rows have ${wide.beside?.[0]?.name}`,
+            `${wide.beside?.[0]?.name} is set only for rows with such a value`,
         ]
       : []),
   ];
@@ -270,7 +270,7 @@ const gapsOf = ({ columns, rows }: InputTable, among: readonly string[]): string
   const [first] = lacking;
   if (first === undefined) return [];
   const names = columns.filter((_, at) => isGap(first.cells[at] ?? '', at));
-  const more = lacking.length > 1 ? `; ${lacking.length - 1} more lines also lack values` : '';
+  const more = lacking.length > 1 ? `; ${lacking.length} lines in total have missing values` : '';
   return [`line ${first.line} has no value for ${names.join(', ')}${more}`];
 };
 

@@ -145,7 +145,7 @@ export class Archive {
     const [content = new Uint8Array(), twin] = this.unzip(
       ({ name, originalSize }) => keyOf(name) === key && originalSize <= size,
     );
-    if (twin !== undefined) refuseDamaged(`it has ${abbreviateName(part)} twice`);
+    if (twin !== undefined) refuseDamaged(`it contains ${abbreviateName(part)} twice`);
     const utf8 = toUtf8(Buffer.from(content.buffer, content.byteOffset, content.length));
     if (!isUtf8(utf8)) refuseDamaged(`${abbreviateName(part)} is neither UTF-8 nor UTF-16`);
     // XML 1.0, section 2.11, requires line endings to be normalized to LF, which saxen leaves to

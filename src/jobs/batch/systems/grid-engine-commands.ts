@@ -83,7 +83,7 @@ export const qstat = async (words: readonly string[]): Promise<string> => {
   const xml = (await runGridEngineCommand(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
   throw batchError(
-    `qstat gave a partial list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`,
+    `qstat returned an incomplete job list: ${xml.trim().slice(0, 200) || 'it printed nothing'}`,
   );
 };
 

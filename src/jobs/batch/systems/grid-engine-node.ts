@@ -283,7 +283,7 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] =
   }
   if (gpus % shares !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
-      `this site counts ${gpu.name} for each slot, so ${plural(gpus, 'GPU')} cannot be used with ${min} slots: ` +
+      `this site counts ${gpu.name} per slot, so ${plural(gpus, 'GPU')} cannot be used with ${min} slots: ` +
         `pass --cpus ${gpus}`,
     );
   // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that

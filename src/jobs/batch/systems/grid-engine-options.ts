@@ -43,7 +43,7 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
     checkValues(option);
     if (new RegExp(`^${UNSUPPORTED.source}( |$)`).test(option.join(' ')))
       refuseOption(
-        `${option.join(' ')} is not supported: submit queues its own script once for each of --nodes, and returns`,
+        `${option.join(' ')} is not supported: submit queues its own script once per node and does not wait`,
       );
   }
   const unsupported = defaultOption('sge_request', UNSUPPORTED_DEFAULT);

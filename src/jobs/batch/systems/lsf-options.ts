@@ -41,7 +41,7 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(
       `${[name, ...values].join(' ')} is not supported: ` +
-        'submit creates one batch job on one host for each of --nodes, and returns',
+        'submit creates one single-host batch job per node and does not wait for it',
     );
   const wanted = WITHOUT_VALUE.test(name) ? 0 : 1;
   if (values.length < wanted) refuseOption(`${name} needs a value, as a separate argument`);

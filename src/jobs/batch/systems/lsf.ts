@@ -57,9 +57,9 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
   return /Request from non-LSF host rejected/.test(message) ? 'host-denied' : null;
 };
 
-const PREAMBLE = `# LSF sends INT and XCPU to every process, and the batch job would end with this script.
+const PREAMBLE = `# LSF sends INT and XCPU to every process. Trap them, because the batch job ends if this script exits.
 trap 'warned=yes' INT XCPU
-# This was meant for the bsub that has submitted the batch job.
+# Do not pass the retry limit that flockstep set for bsub on to the commands.
 unset LSB_NTRIES
 `;
 

@@ -95,7 +95,7 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   const more = request.more.flatMap(parseQsubOptions);
   for (const option of more.filter((each) => REFUSED.test(each)))
     refuseOption(
-      `${option} is not supported: submit creates one batch job under your user for each of --nodes, and returns`,
+      `${option} is not supported: submit creates one batch job per node, as your user, and does not wait`,
     );
   await refuseTorque();
   const [queue = '', named] = (valueOf(more, '-q') ?? partition).split('@');

@@ -86,10 +86,10 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
  * Shell code for the start of the batch script. It corrects NCPUS, because that determines the
  * number of workers (jobs/site/cpus.ts).
  */
-const PREAMBLE = `# PBS has started a login shell, and has set OMP_NUM_THREADS to the processors of the batch job.
+const PREAMBLE = `# Restore PATH and OMP_NUM_THREADS: PBS starts a login shell and sets the latter to the CPU count.
 export PATH="\${PBS_O_PATH:-$PATH}" OMP_NUM_THREADS="\${${VARIABLES.threads}:-}"
 [ -n "$OMP_NUM_THREADS" ] || unset OMP_NUM_THREADS
-# A whole node may be larger than the one that was asked for.
+# When a whole node is allocated, use all of its CPUs, even if fewer were requested.
 if [ -n "\${${VARIABLES.wholeNode}:-}" ] && read -r host <"$PBS_NODEFILE"; then
   all=$(timeout 10 pbsnodes "\${host%%.*}" 2>/dev/null | sed -n 's/^ *resources_available.ncpus = //p')
   [ "$all" -gt "$NCPUS" ] 2>/dev/null && export NCPUS="$all"

@@ -16,7 +16,7 @@ import {
 } from './slurm-options.ts';
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
-  [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job for each of --nodes, and returns'],
+  [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job per node and does not wait for it'],
   [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
   [/^uid$/, 'submit can only track the batch jobs of the current user'],
 ];

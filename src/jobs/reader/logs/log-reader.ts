@@ -327,7 +327,7 @@ function* readExecution(
 export const parseRecord = (text: string | null): LogRecord | string => {
   if (text === null) return 'longer than any record';
   const value = parseJson(text);
-  if (value === undefined) return text === '' ? 'empty' : 'not whole JSON';
+  if (value === undefined) return text === '' ? 'empty' : 'incomplete or invalid JSON';
   return LOG_RECORD.is(value) ? value : `malformed: ${LOG_RECORD.why()}`;
 };
 

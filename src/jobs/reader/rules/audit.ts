@@ -56,7 +56,7 @@ export const auditViews = (
     const problem = validateView(view, number);
     if (problem !== null) report(problem);
     if (number === first && view.previous !== '')
-      report('is the first view, yet names a previous one');
+      report('is the first view, but refers to a previous one');
     if (prior !== null && view.previous !== prior.digest)
       report(
         `follows a view with digest ${view.previous || '(none)'}, but view ${number - 1} has a different digest`,
@@ -186,7 +186,9 @@ export class ShardAudit {
     if (this.files.highest(this.state.segment) === 0) this.skipToSnapshot(null);
     do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
     while (
-      this.skipToSnapshot('covers transactions that are missing, though no later one covers them')
+      this.skipToSnapshot(
+        'covers transactions that are missing, but no later snapshot replaces them',
+      )
     );
     const broken = checkState(this.state);
     const { epoch, number } = this.state;

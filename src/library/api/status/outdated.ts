@@ -62,7 +62,9 @@ const remarksOn = (plan: JobPlan): string[] => {
       ? ['Its input list came from a pipe, and was not compared.']
       : []),
     ...(plan.hasAllResults || reusesResults(plan)
-      ? ['It has results for its present inputs, but later steps get them only after its next run.']
+      ? [
+          'The job has results for its current inputs, but later steps get them only after its next run.',
+        ]
       : []),
   ];
 };

@@ -154,7 +154,7 @@ const outcomeOfSubmission = async (
   if (areAllStuck(allocations)) return failure('E_BATCH', stuckText(allocations) ?? '');
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
-    return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} never start`);
+    return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
   const { lastEnd } = allocations;
   // The outcome is not final yet: the root master first closes the submission and then, unless it
   // dies, records how it ended.

@@ -96,7 +96,7 @@ const checkFilesWithValues = async (
       ? existsNow(directory.hostPath(capabilityMark('file-values')))
       : queued.values.input !== undefined && splitOperands(queued).combinations.length > 0;
   if (isMultiplied && items.some(({ parameters }) => inputFileOf(parameters) === undefined))
-    refuseUsage('this job runs each file with values: pass both --input and :::');
+    refuseUsage('this job combines each input file with values: pass both --input and :::');
 };
 
 /**
@@ -153,7 +153,7 @@ export const addItems = async (
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
   if (step !== null)
     refuseUsage(
-      'this job has --with or --name: add the items to its inputs, and run its command line again',
+      'this job uses --with or --name: add the items to its inputs, and run its command line again',
     );
   const stored = new StoredLogs();
   const target = await targetOf(steerable, stored);

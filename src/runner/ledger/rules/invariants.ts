@@ -9,15 +9,16 @@ import { isEarlierResult } from './selection.ts';
 
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
   if (shardOf(id, state.shards) !== state.shard) return `${id} is in the wrong shard`;
-  if (item.attempts > item.grants) return `${id} has more attempts than grants`;
+  if (item.attempts > item.grants) return `${id} has more attempts than leases`;
   const owned = item.phase !== 'pending';
   // A done item does not keep its owner.
   if (item.phase !== 'done' && owned !== (item.owner !== ''))
     return `${id} is ${item.phase} with owner '${item.owner}'`;
-  if (owned && item.grants === 0) return `${id} is ${item.phase} without a grant`;
-  if (item.phase === 'committing' && item.record === '') return `${id} commits to no record`;
+  if (owned && item.grants === 0) return `${id} is ${item.phase} but was never leased`;
+  if (item.phase === 'committing' && item.record === '')
+    return `${id} is being committed without a result record`;
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
-    return `${id} is ${item.phase} with a record`;
+    return `${id} is ${item.phase} but has a result record`;
   if (item.retains === true && state.items.lastResult(id) === undefined)
     return `${id} retains a result that it never had`;
   if (item.phase === 'leased' && !state.members.has(item.owner))
@@ -41,11 +42,13 @@ export const checkState = (state: ShardState): string | null => {
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
-      return `index ${name} holds ${state[name].size}, items say ${count}`;
+      return `index ${name} holds ${state[name].size} items, expected ${count}`;
   }
   if (earlier !== state.earlier)
-    return `${state.earlier} results are counted outside the selection, items say ${earlier}`;
-  if ((state.number === 0) !== (state.last === '')) return 'number and last digest disagree';
-  if ((state.number === 0) !== (state.view === 0)) return 'number and view disagree';
+    return `${state.earlier} results are counted outside the selection, expected ${earlier}`;
+  if ((state.number === 0) !== (state.last === ''))
+    return 'the transaction number does not match the last digest';
+  if ((state.number === 0) !== (state.view === 0))
+    return 'the transaction number does not match the view';
   return null;
 };

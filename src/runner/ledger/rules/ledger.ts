@@ -371,11 +371,12 @@ export const applyTransaction = (
   transaction: Transaction,
   prepared?: Draft,
 ): Applied => {
-  if (transaction.epoch !== state.epoch) return invalid('it belongs to another epoch');
-  if (transaction.shard !== state.shard) return invalid('it belongs to another shard');
-  if (transaction.number !== state.number + 1) return invalid('its number is not the next one');
+  if (transaction.epoch !== state.epoch) return invalid('it belongs to a different epoch');
+  if (transaction.shard !== state.shard) return invalid('it belongs to a different shard');
+  if (transaction.number !== state.number + 1) return invalid('its number is out of sequence');
   if (transaction.previous !== state.last) return invalid('it does not follow its predecessor');
-  if (transaction.view < state.view) return invalid('its view is older than the shard');
+  if (transaction.view < state.view)
+    return invalid('its view is older than the current view of the shard');
   const [first, ...others] = transaction.operations;
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
@@ -384,9 +385,9 @@ export const applyTransaction = (
     return invalid('a view operation is not the first operation');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
-    return invalid('a roll operation is not the last operation');
+    return invalid('it has more operations after switching to a new ledger segment');
   if (last?.kind === 'roll' && segmentStart(last.segment) !== transaction.number + 1)
-    return invalid('a roll operation names a segment that does not follow');
+    return invalid('it switches to a ledger segment that is out of sequence');
   const isPrepared = prepared?.base === state;
   const draft = isPrepared ? prepared : new Draft(state, transaction.incarnation);
   if (!isPrepared && first?.kind === 'view') draft.enterView(first);
@@ -395,7 +396,7 @@ export const applyTransaction = (
   for (const [index, operation] of transaction.operations.entries()) {
     if (operation.kind === 'view' || operation.kind === 'roll') continue;
     if (isOnItem(operation) && shardOf(operation.item, state.shards) !== state.shard)
-      return invalid(`operation ${index} is about an item of another shard`);
+      return invalid(`operation ${index} refers to an item in a different shard`);
     const refusal = isPrepared ? null : draft.apply(operation);
     if (refusal !== null) return invalid(`operation ${index} (${operation.kind}): ${refusal}`);
   }

@@ -157,8 +157,8 @@ export function* parseSnapshot(
   const opened = parseSealedRecord(buffer.toString('utf8', 0, end), SNAPSHOT);
   if (!opened.ok) return opened.reason;
   const header = opened.value;
-  if (header.epoch !== epoch) return 'it belongs to another epoch';
-  if (header.shard !== shard || header.shards !== shards) return 'it belongs to another shard';
+  if (header.epoch !== epoch) return 'it belongs to a different epoch';
+  if (header.shard !== shard || header.shards !== shards) return 'it belongs to a different shard';
   const body = buffer.subarray(end + 1);
   if (body.length !== header.bytes)
     return `truncated: ${body.length} bytes follow the header, expected ${header.bytes}`;
@@ -203,7 +203,8 @@ export function* decodeSnapshot(
   const parsed = yield* parseSnapshot(bytes, shardId, form);
   if (typeof parsed === 'string') return refuse(parsed);
   const { header, items, packs, doneRows } = parsed;
-  if (header.since !== undefined) return refuse('it holds only changes');
+  if (header.since !== undefined)
+    return refuse('it is incremental, but a full snapshot is required');
   if (form === TEXT && segmentStart(header.segment) !== header.number + 1)
     return refuse('it refers to a segment that is out of sequence');
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);

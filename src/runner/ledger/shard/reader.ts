@@ -252,7 +252,8 @@ export class ShardReader {
           timeoutMs = Math.min(timeoutMs, DAMAGE_TIMEOUT_MS);
       }
       if (ports.clock.now() >= startedMs + timeoutMs) {
-        const remedy = bytes === null ? `after a purge, ${PURGE_REMEDY}` : RESTORE_REMEDY;
+        const remedy =
+          bytes === null ? `if old files were purged, ${PURGE_REMEDY}` : RESTORE_REMEDY;
         throw this.damaged(path, reason, remedy);
       }
       await ports.clock.sleep(nextPauseMs());

@@ -401,7 +401,7 @@ export class ShardLog {
       if (contested.digest !== own.digest && !isPassed())
         throw this.#reader.damaged(
           path,
-          'another transaction was read in place of the one that this master wrote',
+          'the transaction read back differs from the one that this master wrote',
         );
       return true;
     }

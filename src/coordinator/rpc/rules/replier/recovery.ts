@@ -219,11 +219,11 @@ class JournalReplay {
     const first = this.position.number + 1;
     if (commit.number < first)
       return (
-        `line ${line} has number ${commit.number} after ${this.position.number}: ` +
+        `line ${line} has commit ${commit.number} after commit ${this.position.number}: ` +
         `two programs wrote to this journal`
       );
     if (commit.previous.number !== commit.number - 1)
-      return `line ${line} does not follow its own number`;
+      return `line ${line} has inconsistent commit numbers`;
     const where = gap[0] === undefined ? `before line ${line}` : `line ${gap[0].line}`;
     if (commit.number === first)
       return sameScope(commit.previous.scope, this.position.scope)
@@ -238,7 +238,7 @@ class JournalReplay {
     for (let number = first; number < commit.number; number += 1) {
       const scope = known.get(number);
       if (scope === undefined)
-        return `${where}: number ${number} is missing, and its changes are unknown`;
+        return `${where}: commit ${number} is missing, and its changes are unknown`;
       const refusal = this.lose(scope, `${where} (number ${number})`);
       if (refusal !== null) return refusal;
     }
@@ -279,7 +279,7 @@ class JournalReplay {
         // is lost.
         if (this.position.number > 0 && numberOf(text) === this.position.number + index + 1)
           continue;
-        return `line ${line} is a damaged snapshot, and what it replaced is gone`;
+        return `line ${line} is a damaged snapshot, and the entries that it replaced no longer exist`;
       }
       const read = readLeniently(text);
       if (read === null) this.loseAll();

@@ -110,12 +110,13 @@ const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
   const opened = parseSealedCall(text);
   if (!opened.ok) return `posted call: ${opened.reason}`;
   const used = fold.sequences[line.slot];
-  if (used === undefined) return 'a slot that was never granted';
+  if (used === undefined) return 'the call uses a session slot that was never granted';
   const before = fold.out.get(line.slot)?.sequence;
   // The `settled` line may be missing, but the slot's next sequence id implies it.
   if (before !== undefined && line.sequence === successor(before))
     fold.sequences[line.slot] = before;
-  else if (line.sequence !== successor(used)) return 'a number that is not the next of its slot';
+  else if (line.sequence !== successor(used))
+    return 'the sequence number of the call is out of order';
   const { slot, sequence } = line;
   fold.out.set(slot, { slot, sequence, text, call: opened.value });
   return null;
@@ -172,6 +173,6 @@ export const recoverOutbox = (
     record.to !== config.peer ||
     record.sequences.length !== record.limits.slots
   )
-    return fresh('the outbox of another pair of endpoints');
+    return fresh('the outbox belongs to a different caller or recipient');
   return { kind: 'session', record, sequences: fold.sequences, out: [...fold.out.values()] };
 };

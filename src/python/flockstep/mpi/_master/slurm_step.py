@@ -63,7 +63,7 @@ def shares_of(options: Options, slots: Sequence[int]) -> list[int]:
     if per_host is not None:
         ranks = options.ranks or per_host * len(slots)
         if ranks > per_host * len(slots):
-            raise usage_error(f"-n {ranks} exceeds {len(slots)} hosts with {per_host} ranks each")
+            raise usage_error(f"{ranks} ranks do not fit on {len(slots)} hosts, {per_host} on each")
         return [min(per_host, ranks - first) for first in range(0, ranks, per_host)]
     ranks = options.ranks or sum(slots)
     shares = [1] * min(ranks, len(slots))
