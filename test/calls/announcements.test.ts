@@ -51,7 +51,7 @@ const arbitraryMail: fc.Arbitrary<readonly WaitingMail[]> = fc
   )
   .map((all) => all.map((each, index) => mail(index, each)));
 
-test('announcements fit the available space, and each message is either announced, needs a file or waits', () => {
+test('a master announces only the RPC messages that fit in its state file, and loses none of the rest', () => {
   fc.assert(
     fc.property(arbitraryMail, fc.integer({ min: -500, max: 6_000 }), (waiting, room) => {
       const choice = chooseAnnouncements(waiting, room);
@@ -113,7 +113,7 @@ test('a register full of calls still announces a reply, so two masters cannot de
   assert.ok(waiting.length > 0);
 });
 
-test('a message is inlined only if that leaves space to announce later messages, unless it is already inline', () => {
+test('new RPC messages are sent inline only if enough space remains to announce the messages after them', () => {
   const replies = Array.from({ length: 20 }, (_, index) =>
     mail(index, { kind: 'reply', bytes: 900 }),
   );
@@ -169,7 +169,7 @@ test('a message sent inline in a register frame is read back byte for byte', () 
   assert.ok(inside > 50, `${inside} of 100 travelled inside`);
 });
 
-test('sealed text survives a round trip and may be sent inline', () => {
+test('a record serialized by sealText is canonical JSON, so it can be sent inline', () => {
   fc.assert(
     fc.property(fc.dictionary(fc.string(), fc.jsonValue({ maxDepth: 4 })), (body) => {
       if (Object.hasOwn(body, 'digest')) return;

@@ -129,7 +129,7 @@ test('RPC end to end: every call gets a reply', async () => {
 
 for (const withOutbox of [false, true])
   for (const killEvery of [5, 11, 17, 29])
-    test(`RPC end to end: every call gets a reply when the server dies every ${killEvery} crash points${withOutbox ? ', outbox' : ''}`, async () => {
+    test(`RPC end to end: every call gets a reply when the server crashes about every ${killEvery} steps${withOutbox ? ', outbox' : ''}`, async () => {
       const seed = `kill ${killEvery}`;
       const counts = await runTrial({ seed, killEvery, withOutbox });
       assert.ok((counts['kills'] ?? 0) > 0);

@@ -91,7 +91,7 @@ test('replaying the journal rebuilds the session table, and each line is JSON wi
   });
 });
 
-test('every field survives compaction, over random histories', () => {
+test('compacting a randomly generated RPC journal preserves the whole session table', () => {
   fc.assert(
     fc.property(changesArbitrary, changesArbitrary, (before, after) => {
       const first = write(before);

@@ -33,7 +33,7 @@ for (const [group, suffix] of [
 // The callee does not reevaluate a refused call while it stays posted, so the caller must withdraw
 // it before each retry.
 for (const level of LEVELS)
-  test(`a call is withdrawn after each DELAY, not only the first (${level}) @mutants`, async () => {
+  test(`an RPC client withdraws its request every time the server replies with DELAY (${level}) @mutants`, async () => {
     const world = openWorld(level, {});
     let delays = 0;
     world.replier.script = ({ steps }) => {

@@ -27,7 +27,7 @@ const callFiles = (world: SimulatedWorld): string[] =>
   world.files.paths().filter((path) => path.includes('/calls/'));
 
 for (const persistent of [false, true])
-  test(`three masters call each other both ways, ${persistent ? 'persistent' : 'volatile'}`, () =>
+  test(`calls among three masters each run exactly once over ${persistent ? 'persistent' : 'volatile'} RPC sessions`, () =>
     simulate({ seed: 'service', clients: 3 }, async (world) => {
       const { callers, effects } = startCallers(world, 3, { persistent });
       const all = await opened(callers);
@@ -219,7 +219,7 @@ test('a call whose peer dies while executing it has an unknown outcome and runs 
     assert.deepEqual(effects.ran, ['alive', 'hang']);
   }));
 
-test('a master that was silent for too long publishes no reply when it wakes', () =>
+test('a master that stalls for almost its whole TTL does not send a pending RPC reply on waking', () =>
   simulate({ seed: 'service-fence', clients: 2 }, async (world) => {
     // A silent master suspends itself after 9 s, one second before the others would drop it.
     const options = { memberTtlMs: 10_000 };

@@ -186,7 +186,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.deepEqual(readdirSync(`${root}/views`), ['log']);
   });
 
-  it('survives lost replies of mkdir, unlink and register creation', async (test) => {
+  it('creating a directory, removing a file and creating a state file tolerate false EEXIST and ENOENT errors', async (test) => {
     const root = await freshRoot(test);
     valueOf(
       under(root, ['mkdir lost EEXIST * epochs/'], {

@@ -121,7 +121,7 @@ describe(
         }
       });
 
-    it('flat output files and an unlisted {out} survive a crash once their item is reported as done @mutants', async () => {
+    it('output stored under its original file names survives a crash once the item is reported as done @mutants', async () => {
       const cases = casesOf(await recordJob(keptNames), LOSSES, SEED);
       assert.equal(Math.max(...cases.map(({ crash }) => crash.reported.items.size)), 2);
       for (const { crash, last, loss } of cases) {

@@ -88,7 +88,7 @@ for (const [name, delay] of Object.entries(DELAYS))
     await cluster.close();
   });
 
-test('a suspected deadlock only produces a warning while a real timer is pending', async (context) => {
+test('the test cluster warns of a deadlock instead of failing if a real timer could still unblock a member', async (context) => {
   const timer = setInterval(() => {}, LONG_MS);
   context.after(() => clearInterval(timer));
   const cluster = await startCluster({ masters: 2, options });
@@ -101,7 +101,7 @@ test('a suspected deadlock only produces a warning while a real timer is pending
   await cluster.close();
 });
 
-test('call infers its types from the procedures returned by memberOf', async () => {
+test("the result type of a test cluster's call() is inferred from the procedure definition", async () => {
   const square = { effect: 'none', run: ({ x }: { x: number }) => x * x } as const;
   const cluster = await startCluster({ masters: 1, memberOf: () => ({ procedures: { square } }) });
   const answer = await cluster.members[0]?.call(0, 'square', { x: 7 });

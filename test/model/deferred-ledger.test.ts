@@ -102,7 +102,7 @@ test('P-321: publishing the first item makes the owner of every shard write its 
     assert.equal(ledgerPaths(world).filter((path) => path.endsWith('/1.json')).length, SHARDS);
   }));
 
-test('P-320: a stale listing does not recreate a retired segment, and a lost shard is not mistaken for no ledger @mutants', () =>
+test('P-320: a stale listing does not recreate compacted ledger files, and a ledger missing one shard still exists @mutants', () =>
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);

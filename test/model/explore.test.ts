@@ -267,7 +267,7 @@ test('P-252: if a master stalls after writing a coverage log entry, another mast
     assert.equal(outcomeOf(await (masters[1] as Started).exit).error?.code, 'E_EVICTED');
   }));
 
-test('P-252: root adds the children that a master had deferred to it before dying', async () => {
+test('P-252: the root master adds the generated inputs that another master kept but did not add before dying', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++)
     await simulate({ seed, clients: 2 }, async (world) => {
       // With this many nodes waiting, the master defers adding the children that belong to root's

@@ -256,7 +256,7 @@ test(
 const RETIRE = { retire: true, unfinished: true };
 
 test(
-  "P-142: gc fails with E_IN_USE if a run starts before the job's retirement is committed",
+  "P-142: gc --retire fails with E_IN_USE if a run starts before the job's removal is committed",
   inWorld(2, async (world) => {
     await assertEnds(startJoiner(world), 0);
     const gc = await startStalledGc(world, /^views/, RETIRE);
@@ -280,7 +280,7 @@ const STEPS = {
 
 for (const [step, part] of Object.entries(STEPS))
   test(
-    `P-142: a gc that stalls at ${step} while retiring a job does not affect the next job`,
+    `P-142: a gc --retire that stalls at ${step} does not affect the next job`,
     inWorld(2, async (world) => {
       await killWhileRunning(world);
       const [old] = shared(world, layout.epochs);
@@ -301,7 +301,7 @@ for (const [step, part] of Object.entries(STEPS))
   );
 
 test(
-  'P-142: a master that wakes up after its job was retired exits without affecting the next job',
+  'P-142: a master that wakes up after gc --retire removed its job exits without affecting the next job',
   inWorld(4, async (world) => {
     const sleeper = startJoiner(world);
     await untilRunning(world);
@@ -315,7 +315,7 @@ test(
 );
 
 test(
-  'P-142: a master that stalls during startup creates a new job if gc has retired the old one',
+  'P-142: a master that stalls during startup creates a new job if gc --retire has removed the old one',
   inWorld(2, async (world) => {
     await assertEnds(startJoiner(world), 0);
     const [old] = shared(world, layout.epochs);
@@ -334,7 +334,7 @@ test(
 );
 
 test(
-  'P-143: the ID of a retired job can be reused only after its ledger is removed',
+  "P-143: after gc --retire, a job's ID cannot be reused until its ledger is deleted",
   inWorld(1, async (world) => {
     const epoch = 'e'.repeat(64);
     await assertEnds(startJoiner(world, { epoch }), 0);
@@ -444,7 +444,7 @@ for (const [part, isKept] of [
   [/^requests\//, true],
   [/^views\//, false],
 ] as const)
-  test(`P-142: a request sent while a retiring gc stalls before ${part.source} ${isKept ? 'keeps the job' : 'is refused'}`, () =>
+  test(`P-142: if gc --retire stalls before ${part.source}, a new request ${isKept ? 'keeps the job' : 'is refused'}`, () =>
     simulate({ seed: 1, clients: CLIENTS }, async (world) => {
       world.files.put('input/a', Buffer.from('a'));
       await assertEnds(startJoiner(world), 0);

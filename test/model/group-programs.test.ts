@@ -51,7 +51,7 @@ for (const [what, look] of Object.entries(LOOKS))
     assert.deepEqual(await Promise.all([a.allreduce(1, add), late]), [2, 2]);
   });
 
-test('P-300: rereading size acknowledges a new member before the first collective, but reading rank does not', async (context) => {
+test('P-300: after a member joins, the first collective succeeds only if the program has reread the group size', async (context) => {
   const { cluster, a } = await start(context, 1, { join: true });
   assert.equal(a.size, 1);
   const b = await cluster.add();
@@ -143,7 +143,7 @@ const GOOD_ENDS: Readonly<Record<string, (member: Cluster) => Promise<unknown>>>
 };
 
 for (const [how, end] of Object.entries(GOOD_ENDS))
-  test(`a probe for a member that has ${how} fails only if the program polls for nothing else`, async (context) => {
+  test(`probing for a message from a member that has ${how} fails unless the program also polls other members`, async (context) => {
     const { cluster, a, b } = await start(context, 3);
     const world = a.communicator();
     await b.communicator().send(0, 1, 'last');

@@ -18,7 +18,7 @@ const take = {
 } as const;
 
 for (const seed of range(amount('FLOCKSTEP_SEEDS', 2, 40)))
-  test(`P-260: journal calls to a leaving member are answered or refused, seed ${seed}`, async (context) => {
+  test(`P-260: journaled RPC calls to a departing member are either answered or refused, seed ${seed}`, async (context) => {
     const memberOf = () => ({ procedures: { take } });
     const cluster = await startCluster({ masters: 2, clients: 2, seed, memberOf });
     context.after(() => cluster.close());

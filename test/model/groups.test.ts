@@ -71,7 +71,7 @@ test('a new member interrupts collectives only if the group has already run one'
   );
 });
 
-test("an unsupported value breaks the group's collectives unless every member passes one", async (context) => {
+test('collectives stay usable if all members pass an unsupported value, but not if just one member does', async (context) => {
   const { a, b } = await start(context, 2);
   await all([a, b], (each) => assert.rejects(each.exchange(new Date()), { code: 'E_USAGE' }));
   assert.deepEqual(await all([a, b], (each) => each.allreduce(1, add)), [2, 2]);
@@ -305,7 +305,7 @@ test('disposing of a member fails the attempts on the items it has claimed', asy
   assert.equal((await a.ended).exitCode, 1);
 });
 
-test('a member that aborts recover just as it completes gets the mismatch error on its next attempt', async (context) => {
+test('if a member aborts recover() just as the group completes it, its next recover() fails with a mismatch', async (context) => {
   const { cluster, a, b } = await start(context, 2);
   // Makes `b` cancel a step, and pauses it before it can withdraw its request, so that root
   // completes the step anyway.

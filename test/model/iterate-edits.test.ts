@@ -127,7 +127,7 @@ test('a newer member cannot join an iterate run of 0.2.0 members, which continue
     assert.match(await running, /^a+$/);
   }));
 
-test('iterate records only numeric and boolean variables in plain text, and detects changes past the count limit', () => {
+test('iterate stores no string variables in plain text, and detects one changed variable among hundreds', () => {
   const said: string[] = [];
   const many = Array.from({ length: 900 }, (_, at) => ({ name: `v${at}`, digest: '0' }));
   const secrets = [

@@ -167,7 +167,7 @@ for (const [what, onStep, message] of [
     /already running/,
   ],
 ] as const)
-  test(`a step with ${what} fails, and is not repeated`, () =>
+  test(`an iterate step with ${what} fails and is not retried`, () =>
     withTrial({ masters: 2 }, async (trial) => {
       trial.onStep = onStep;
       for (const outcome of await trial.runAll()) assert.match(errorOf(outcome).message, message);

@@ -36,7 +36,7 @@ test('a member takes its own contribution to a collective from memory, not from 
   }
 });
 
-test('rank 0 copies a new iterate state from memory and records a SHA-256 for it, not a CRC-32', async (context) => {
+test('rank 0 stores a new iterate state with a SHA-256 checksum and does not read it back from disk', async (context) => {
   const cluster = await startCluster({ masters: 1 });
   context.after(() => cluster.close());
   assert.ok(cluster.world !== null);

@@ -140,7 +140,7 @@ test('P-198: a master that is dropped again and again without finishing an item 
     await other.exit;
   }));
 
-test('P-198: a master that was asked to leave, or runs with failFast, does not return', async () => {
+test('P-198: a dropped master does not rejoin if it was asked to leave or runs with failFast', async () => {
   for (const failFast of [false, true])
     await inWorld(async (world) => {
       const { sleeper, other } = await atWork(world, { items: 16, options: { failFast } });

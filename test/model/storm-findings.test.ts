@@ -80,7 +80,7 @@ test('P-193: a master that is admitted and dropped during one stall is not readm
     assertDone(storm);
   }));
 
-test('P-192: root can leave although every renewal times out @mutants', () => {
+test('P-192: the root master can leave the job even if every lock renewal times out @mutants', () => {
   const rewrites = { probability: 1, minMs: 150, maxMs: 170 };
   const visibility = { ...NO_FAULTS.visibility, rewrites };
   const faults = { latencyMs: { min: 30, max: 50 }, visibility };

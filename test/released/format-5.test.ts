@@ -146,5 +146,5 @@ for (const archive of [
   'state-eefef21.tgz',
   ...inLongForm('state-399451b.tgz', 'state-d545acc.tgz'),
 ])
-  test(`a finished pipeline from ${archive} with a freed step can be inspected and exported, and reruns nothing`, (context) =>
+  test(`a finished pipeline from ${archive}, cleaned by gc --files, can be inspected and exported, and reruns nothing`, (context) =>
     checkShared(context, archive));

@@ -11,7 +11,7 @@ import { print, runMember, unpack } from './support.ts';
 
 const ARCHIVE = 'state-d545acc.tgz';
 
-test(`an item from ${ARCHIVE} accepted at its timeout stays done until its --makes file is deleted`, async (context) => {
+test(`a timed-out item that counts as done in ${ARCHIVE} stays done until its --makes file is deleted`, async (context) => {
   const cwd = unpack(context, ARCHIVE, 'limits');
   const run = async (...flags: string[]): Promise<Record<string, unknown>> => {
     const line = 'run --output out --timeout 1 --accept-exit timeout --clean --makes made/{}.txt';

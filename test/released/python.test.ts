@@ -243,7 +243,7 @@ test(
 );
 
 test(
-  'stored pickles find their modules before the executor is loaded',
+  "pickles that refer to flockstep's internal modules can be loaded without importing the executor first",
   { skip: missingCloudpickle },
   () => {
     for (const name of ['_job\\nJob', '_outcome\\nparse']) {

@@ -208,7 +208,7 @@ describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
       assert.deepEqual(missingFields(samples[command], report, command), []);
   });
 
-  it('an interrupted job cannot be retired, and resumes to finish each item exactly once', async (context) => {
+  it('gc --retire refuses an interrupted job, and resuming that job finishes each item exactly once', async (context) => {
     const job = open(context, 'interrupted');
     const before = publishedFiles(job);
     assert.equal(before.size, 17);
@@ -218,7 +218,7 @@ describe('jobs stored by release 818a2a4', { concurrency: 2 }, () => {
     checkKept(before, job);
   });
 
-  it('a finished job reruns nothing and keeps its results when retired', async (context) => {
+  it('a finished job reruns nothing and keeps its results after gc --retire', async (context) => {
     const job = open(context, 'finished');
     const before = publishedFiles(job);
     const ended = await runAgain(job);

@@ -7,7 +7,7 @@ import { print, unpack } from './support.ts';
 
 const SCRIPT = 'echo "$1" >>ran; mkdir -p "made/$1"; echo "$1" >"made/$1/page"';
 
-test('output that 0.4.0 accepted stays up to date, and a clean rerun backs it up', async (context) => {
+test('output accepted by --touch in release 0.4.0 stays up to date and is backed up by a rerun with --clean', async (context) => {
   const cwd = unpack(context, 'state-7ba5a82.tgz', 'touched');
   const countAttempts = async (...flags: string[]): Promise<number> => {
     const words = [...flags, '--', 'sh', '-c', SCRIPT, 'sh', '{}', ':::', 'a', 'b', 'c'];

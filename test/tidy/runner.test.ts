@@ -81,7 +81,7 @@ test('a test file runs only the tests that match its name patterns, and preserve
   assert.deepEqual(run({ other: ['/^a/'] }), [1, 'a\nb\nfails\n']);
 });
 
-test('a tag is reported as unused unless a test of its file ran with it', () => {
+test("the test runner reports a file's tag as unused if no test with that tag ran in the file", () => {
   const countUnused = (name: string, module: string, skip = false): number => {
     const file = join(import.meta.dirname, '../rig', module);
     return unusedTags([{ name, file, skip }], new Map([['rig/a', ['@gate']]])).length;

@@ -21,7 +21,7 @@ export interface Description {
   /** Violations, one line each. */
   readonly findings?: readonly string[];
   /**
-   * For a record that describes a failure: the closing line to print instead of "holds" when there
+   * For a record that describes a failure: the closing line to print instead of the default when there
    * are no violations.
    */
   readonly verdict?: string;

@@ -165,7 +165,7 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
     assert.equal(fixture.executions().filter((line) => line.startsWith('begin')).length, 3);
   });
 
-  test('status skips its heartbeat wait because of old timestamps only on a local file system', async (t) => {
+  test('status treats old heartbeat timestamps as a sign of a dead master on a local disk, but not on a shared mount', async (t) => {
     const { a, backing } = await pairs(t);
     const fixture = makeFixture(t, 2);
     const output = join(backing, 'out');

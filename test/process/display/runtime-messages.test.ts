@@ -139,7 +139,7 @@ for (const [name, { needs, file, source, build, command, messages }] of Object.e
 const skip = missingPrograms({ chromium: 'chromium' });
 
 test(
-  "status and report show a failed item's error message, while the column named last shows its final line @gate",
+  "status and report show a failed item's error message, and results --columns last shows its final line @gate",
   { skip },
   async (t) => {
     const shell = new Shell(t);

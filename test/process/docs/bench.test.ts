@@ -13,7 +13,7 @@ import { skipUnlessLong } from '../../support/long.ts';
 const main = resolve(import.meta.dirname, '../../../bench/main.js');
 const run = promisify(execFile);
 
-test('the short items benchmark fills every table cell or reports what it skipped', async (t) => {
+test('with --short, the items benchmark fills every table cell or reports what it skipped', async (t) => {
   const scratch = temporaryDirectory(t);
   const json = join(scratch, 'result.json');
   const words = [main, '--short', '--only', 'items', '--json', json];
@@ -48,7 +48,7 @@ test('the short items benchmark fills every table cell or reports what it skippe
 });
 
 test(
-  'the short result files benchmark reports all its measurements',
+  'with --short, the result-files benchmark reports all its measurements',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -61,7 +61,7 @@ test(
   },
 );
 
-test('the short slow-server benchmark counts how often each tool waits for the server', async (t) => {
+test('with --short, the slow-server benchmark counts how often each tool waits for the server', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'server', '--json', json]);
 
@@ -81,7 +81,7 @@ test('the short slow-server benchmark counts how often each tool waits for the s
 });
 
 test(
-  'the short unchanged-run benchmark measures a second build with --beside but saves only its own figures',
+  'the rerun benchmark prints the figures of a second build given with --beside but does not save them',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -99,7 +99,7 @@ test(
 
 // This benchmark needs four masters, each on a separate mount.
 test(
-  'the short busy-workers benchmark reports utilization and pause time',
+  'with --short, the busy-workers benchmark reports utilization and pause time',
   { skip: skipUnlessLong },
   async (t) => {
     const scratch = temporaryDirectory(t);
@@ -117,7 +117,7 @@ test(
 
 // These benchmarks measure 23 commands, each in a separate process.
 test(
-  'the short large-job benchmarks report CPU time and memory for each command',
+  'with --short, the large-job benchmarks report CPU time and memory for each command',
   { skip: skipUnlessLong },
   async (t) => {
     const json = join(temporaryDirectory(t), 'result.json');
@@ -133,7 +133,7 @@ test(
   },
 );
 
-test('the short group benchmark reports the time per operation and the resources per member', async (t) => {
+test('with --short, the group benchmark reports the time per operation and the resources per member', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'group', '--json', json]);
 
@@ -150,7 +150,7 @@ test('the short group benchmark reports the time per operation and the resources
   if (mpi === null) t.skip(group?.skipped.join());
 });
 
-test('the short renewal benchmark reports the cost of a renewal and the time to stop on a broken lock', async (t) => {
+test('with --short, the renewal benchmark reports the cost of a renewal and the time to stop on a broken lock', async (t) => {
   const json = join(temporaryDirectory(t), 'result.json');
   await run(process.execPath, [main, '--short', '--only', 'renewal', '--json', json]);
 

@@ -353,7 +353,7 @@ test('resubmitting with empty standard input is rejected and keeps the waiting i
   assert.match((await call('flockstep results')).stdout, /^a\tdone/m);
 });
 
-test('submit --only reruns the named item, and leaves a new one waiting', async (context) => {
+test('submit --only reruns the named item and does not run a newly added item', async (context) => {
   const { run, call, lines } = setUp(context);
   await call(lineOf('', 'a b'));
   run('begin 1; rm ran');

@@ -83,7 +83,7 @@ for (const [what, script] of [
     assert.equal((await again()).status, 0);
   });
 
-test("a command's disk-full message is treated as a full output disk unless it cannot refer to {out}", async () => {
+test("a command's disk-full error is attributed to the output disk unless its path or the free space rules that out", async () => {
   for (const [text, counts, freeBytes = 1e8] of [
     ['/usr/bin/gzip: stdout: No space left on device', true],
     ['write /o/.flockstep-stage/ab/x/out/f: disk quota exceeded\n\tat main\n', true, 1e12],

@@ -49,7 +49,7 @@ describe('opening as another user', { skip: isRoot ? false : 'needs root to chan
     return JSON.parse(result.stdout) as { code: string; message: string };
   };
 
-  it('refuses by name what is not ours, not writable, not reachable or not to be made', (test) => {
+  it('opening a directory fails with E_DIRECTORY if the user does not own it or cannot write, reach or create it', (test) => {
     const root = temporaryDirectory(test);
     chmodSync(root, 0o755);
     if (spawnSync('ls', [root], { uid: NOBODY, gid: NOBODY }).status !== 0)

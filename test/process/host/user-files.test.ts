@@ -217,7 +217,7 @@ class History {
   }
 }
 
-test('user edits at declared paths are never lost, and a rerun makes no backup of an unedited file', async (context) => {
+test('user edits to --makes files are never lost, and a rerun does not back up unedited files', async (context) => {
   const top = enterNewDirectory(context);
   const [system, reached] = [new OddFileSystem(context), new Set<string>()];
   const first = Number(process.env['FLOCKSTEP_FIRST_SEED'] ?? 0);

@@ -53,7 +53,7 @@ const gc = async (
 const treeOf = (path: string): string[] =>
   readdirSync(path, { recursive: true, encoding: 'utf8' }).sort();
 
-test('gc --retire is a dry run without --yes, and the first run after retirement starts a new job', async (t) => {
+test('gc --retire removes a job only with --yes, and the next run then starts a new job', async (t) => {
   const fixture = makeFixture(t, 3);
   const first = await run(fixture);
   assert.equal(first.status, 0, first.stderr);
@@ -227,7 +227,7 @@ describe('under the fault shim', { skip: shimMissing }, () => {
   });
 });
 
-test("gc --retire never overwrites a retired job, and gc completes an older release's interrupted retirement", async (t) => {
+test("gc --retire never overwrites a job it moved aside, and gc finishes an older release's interrupted removal", async (t) => {
   const fixture = makeFixture(t, 1);
   const epoch = reportIn(await run(fixture)).epoch ?? '';
   const dir = directoryOf(fixture);

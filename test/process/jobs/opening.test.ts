@@ -156,7 +156,7 @@ test('a directory whose masters never opened the job is reported as having no jo
   assert.match(dry.stderr, /2 items; nothing was run/);
 });
 
-test('only the results remain readable after a job is retired or its coordination directory is deleted', async (t) => {
+test('only the results remain readable after gc --retire or deletion of the coordination directory', async (t) => {
   const site = makeSite(t);
   assert.equal((await site.say(['gc', 'out', '--yes', '--retire'])).status, 0);
   rmSync(site.at('deep/records'), { recursive: true });

@@ -28,7 +28,7 @@ test('a local run submits its waiting downstream steps, except those that have b
   assert.deepEqual(lines('ran'), ['new', 'new']);
 });
 
-test('a submit with nothing to run still records for downstream steps that a rejected input was removed', (context) => {
+test('resubmitting after a rejected input is deleted unblocks downstream steps, even if no item needs to run', (context) => {
   const { run, lines } = setUp(context);
   run(`set -e; mkdir fq; echo ann >fq/ann; ln -s none fq/bob
     flockstep run --input fq --output a -- cat {} || [ $? = 1 ]

@@ -127,7 +127,7 @@ test('a failure two steps upstream blocks only its own group until the fix has p
   assert.deepEqual(shell.lines('merged'), ['ann 1 2', 'bob 1', 'bob 1 2']);
 });
 
-test('a --gather blocked by a lost upstream record does not suggest --retry-failed and keeps its export @mutants', async (context) => {
+test('if an upstream result is lost, --gather suggests --rerun changed and its exported files are preserved @mutants', async (context) => {
   const shell = new Shell(context);
   const gather = ['run --from a --gather --output b --export final', 'cat {}/*/stdout'] as const;
   await shell.expect(0, 'run --output a', 'echo {}', ':::', 'ann', 'bob');

@@ -22,7 +22,7 @@ const project = (context: TestContext) => {
   return { cwd, expect, sh };
 };
 
-test('only the results of the most recently retired job count as current', async (context) => {
+test("after gc --retire has removed several jobs, only the last job's results count as current", async (context) => {
   const { expect, sh } = project(context);
   for (const edit of [
     'mkdir in; echo old >in/a; echo dropped >in/b',
@@ -36,7 +36,7 @@ test('only the results of the most recently retired job count as current', async
   assert.deepEqual(await expect(0, 'results o --columns last'), ['dropped', 'newer']);
 });
 
-test('new inputs that look like a moved directory neither replace nor hide an earlier result', async (context) => {
+test('an earlier result is preserved when its input directory is replaced by another with the same file names', async (context) => {
   const { expect, sh } = project(context);
   const run = (status: number, input: string, program: string) =>
     expect(status, `run --max-attempts 1 --input ${input} --output o -- ${program}`);
@@ -55,7 +55,7 @@ test('new inputs that look like a moved directory neither replace nor hide an ea
   assert.ok(listed.some((line) => line.startsWith('first')));
 });
 
-test("gc removes a retired job's superseded results but keeps published inputs", async (context) => {
+test("after gc --retire, gc removes the job's superseded results but keeps published inputs", async (context) => {
   const { cwd, expect, sh } = project(context);
   sh(`echo 'cp word "$2"' >copy`);
   for (const word of ['earlier', 'latest']) {

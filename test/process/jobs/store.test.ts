@@ -61,7 +61,7 @@ test('a result that verify --contents finds damaged is reported as lost everywhe
   await expect(0, 'verify o --contents');
 });
 
-test('a downstream step stays valid after gc --files, and prints the command to rebuild a freed file it needs', async (context) => {
+test('after gc --files, downstream results stay valid, and a step that needs a deleted file prints how to rebuild it', async (context) => {
   const { expect, sh, states } = project(context);
   await expect(0, 'run --output a SCRIPT ::: ann', `${WRITE}; ln -s f {out}/link`);
   await expect(0, 'run --from a --output b -- cat {}/link');
@@ -236,7 +236,7 @@ test('gc keeps the files that are inputs of --feedback', async (context) => {
   assert.equal(sh('cat o/files/*/*'), 'child');
 });
 
-test('a retired job exports its last current results and detects records that were deleted later', async (context) => {
+test('after gc --retire, results --export writes the current results and reports deleted result records', async (context) => {
   const { expect, sh } = project(context);
   for (const content of ['first', 'other one', 'first']) {
     sh(`mkdir -p in; echo ${content} >in/a`);
@@ -292,7 +292,7 @@ test("a rerun that produces an identical file refreshes the stored file's modifi
   assert.equal(sh('find o/files -type f -mtime -1 | wc -l'), '1');
 });
 
-test('only the freed results that a downstream step needs are marked as lost and rerun @gate', async (context) => {
+test('after gc --files, only the results that a downstream step needs are marked as lost and rerun @gate', async (context) => {
   const { expect, sh, states } = project(context);
   const first = 'run --rerun changed --output a SCRIPT ::: x y ::: 1 2';
   const script = 'echo {1}{2} | tee -a ran >{out}/f';

@@ -227,7 +227,7 @@ test('agents call each other, exchange payloads and send messages', async (conte
   assert.deepEqual(await Promise.all(agents.map(({ ended }) => ended)), [0, 0]);
 });
 
-test('a multi-message receive ends at its count, at a packed value or when cancelled @gate', async (context) => {
+test("an agent's multi-message receive stops at the requested count, after a binary payload or when cancelled @gate", async (context) => {
   const agent = new AgentProcess(context, agentOptions(makeFixture(context, 0), ['--size', '1']));
   agent.say({ type: 'hello', v: 1, readsPacked: true });
   agent.say({ type: 'join' });

@@ -273,7 +273,7 @@ test("concurrent operations beyond the agent's limit do not deadlock", async (co
   );
 });
 
-test('a program without a listener is warned when a map reuses results', async (context) => {
+test('by default, map emits a ResumeWarning when it reuses results from a previous run', async (context) => {
   const fixture = makeFixture(context, 0);
   const warn = context.mock.method(process, 'emitWarning', () => {});
   for (const warnings of [[], ['ResumeWarning']]) {

@@ -238,7 +238,7 @@ for _ in range(600):
     assert.equal(statSync(join(directory, 'meet')).mode & 0o777, 0o700);
   });
 
-  test('a batch job ID alone does not identify a launch', () => {
+  test('a batch job ID is not enough to distinguish one MPI launch from another', () => {
     const pmi = { PMI_RANK: '0', PMI_SIZE: '2' };
     const step = { SLURM_JOB_ID: '7', SLURM_STEP_ID: '0', SLURM_PROCID: '0', SLURM_NTASKS: '2' };
     for (const [environment, isNamed] of [

@@ -41,7 +41,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
     });
 
   test(
-    'a finalizer that reaches MPI only through another object can use NumPy and files',
+    'a Python finalizer with an indirect reference to MPI can still use NumPy and files at exit',
     { skip: missingNumpy() },
     async (context) => {
       const ended = await run(context, 1, 'indirect_cleanup.py', []);
@@ -49,7 +49,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
     },
   );
 
-  test('a deadlock is reported although the ranks serve a window', async (context) => {
+  test("a deadlock among ranks waiting on an MPI window is reported with each rank's blocked call", async (context) => {
     const { statuses, stderr } = await run(context, 1, 'windows.py', ['stuck']);
     assert.deepEqual(statuses, [1]);
     assert.deepEqual(stderr.replaceAll(/, at windows\.py:\d+/g, '').match(/rank \d: .*/g), [

@@ -33,11 +33,15 @@ with ThreadPoolExecutor() as pool:
         print(answer.result()["outcome"])
 `;
 
-test('P-260: close lets a running journal call finish', { skip }, (context) => {
-  const { stdout, stderr } = spawnSync('python3', ['-Bc', PROGRAM], {
-    cwd: temporaryDirectory(context),
-    env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
-    encoding: 'utf8',
-  });
-  assert.equal(stdout, 'replied\n', stderr);
-});
+test(
+  'P-260: closing a Python member lets a journaled RPC call in progress finish',
+  { skip },
+  (context) => {
+    const { stdout, stderr } = spawnSync('python3', ['-Bc', PROGRAM], {
+      cwd: temporaryDirectory(context),
+      env: { ...cleanEnvironment, FLOCKSTEP: CLI, PYTHONPATH: PACKAGE_PATH },
+      encoding: 'utf8',
+    });
+    assert.equal(stdout, 'replied\n', stderr);
+  },
+);

@@ -148,7 +148,7 @@ test(
 );
 
 test(
-  'with the nodes option, a resumed script writes only its new calls, and the nodes select the rest @gate',
+  'a resumed Python script that uses batch nodes submits only new calls, and finished calls stay current @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call } = scriptIn(t);

@@ -276,7 +276,7 @@ const makeCommitting = async (t: TestContext): Promise<{ fixture: Fixture; seale
   return { fixture, sealed };
 };
 
-test('resuming a commit reports a truncated sealed result, but repairs a truncated published copy', async (t) => {
+test('a resumed run rejects a truncated result awaiting publication, but repairs a truncated published copy', async (t) => {
   const { fixture, sealed } = await makeCommitting(t);
   const item = /([0-9a-f]{64})-1/.exec(sealed)?.[1] ?? '';
   const published = join(fixture.output, 'results', item.slice(0, 2), `${item}.json`);

@@ -59,7 +59,7 @@ test('--rerun changed finds exactly the items that ran another version of a prog
   assert.deepEqual(lines, Array(5).fill('first'));
 });
 
-test('a file named in a table column is compared against its state when the command exited', async (t) => {
+test("editing a file named in a table row after the command exits makes that row's result outdated", async (t) => {
   const { cwd, write, call } = jobOn(t);
   for (const name of ['a', 'b', 'c', 'd']) write(`${name}.dat`, name === 'd' ? '' : 'old');
   write('sheet.csv', 'from,to\na.dat,a.out\nb.dat,b.out\nc.dat,c.out\nd.dat,d.out\n');
@@ -145,7 +145,7 @@ test('each edit in a case directory reruns only that case', async (t) => {
   assert.equal(await run(), '');
 });
 
-test('run, results and downstream steps warn about a path in doubt until --makes or --rerun all resolves it', async (t) => {
+test('a file that changed while its command ran causes warnings until --makes or --rerun all is used', async (t) => {
   const { write, call } = jobOn(t);
   write('data', 'old');
   write('edit.sh', 'echo $1 >>ran; [ -e calm ] || echo more >>$1');
@@ -212,7 +212,7 @@ test('changing --setup, or a program that it provides or rebuilds, makes results
   assert.match((await run(`${setup}; :`)).stderr, /1 result is outdated: .*--setup has changed/);
 });
 
-test('programs from --setup are reported as not compared if it did not run, but mixed versions are detected @gate', async (t) => {
+test('a run that skips --setup warns that its programs were not checked, but still reports known version changes @gate', async (t) => {
   const { write, call } = jobOn(t);
   const run = (values: string, ...more: string[]) =>
     call(
@@ -268,7 +268,7 @@ for (const [first, second] of [
   ['after', 'before'],
   ['before', 'after'],
 ] as const)
-  test(`an edited --setup program is detected when revisions are recorded ${first} and then ${second} setup @gate`, async (t) => {
+  test(`editing a --setup program causes a rerun when one run checks it ${first} setup and the next ${second} setup @gate`, async (t) => {
     const { cwd, write } = jobOn(t);
     const host = {
       input: join(cwd, 'in'),

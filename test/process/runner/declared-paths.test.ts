@@ -338,7 +338,7 @@ test("--clean preserves the user's own files and the results of upstream steps @
   assert.deepEqual(treeOf(shell, 'runs'), tree);
 });
 
-test('an edited input in a declared directory is noticed after the declaration is narrowed or dropped @mutants', async (context) => {
+test('an edited input inside a --makes directory is detected once --makes is narrowed to the output file @mutants', async (context) => {
   const shell = new Shell(context);
   shell.write('cases/a/INPUT', 'by hand');
   const run = async (options: string): Promise<string> =>

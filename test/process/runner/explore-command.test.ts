@@ -260,7 +260,7 @@ const NEW_SIGNATURES = `seq 40 >"$2/.features"
 for name in a b; do echo $$ $name >"$2/$name"; shuf -n 20 -i 1-40 >"$2/$name.features"; done
 cp "$2/a.features" "$2/c.features"; echo $$ >"$2/c"`;
 
-test('children with only a new signature are queued up to the --reserve limit', async (t) => {
+test('--reserve limits the queue of generated inputs that only combine known edges in a new way', async (t) => {
   const job = prepare(t, `echo >>marks; ${NEW_SIGNATURES}`);
   const line = `${EXPLORE} --reserve 4 --json -- ./executor {} {out}`;
   const run = job.start(line);

@@ -21,7 +21,7 @@ const FIT = 'echo {sample} >>ran; echo {dose} | tee mid/{sample}';
 const SHEET = 'sample,dose\nann,1\nbob,2\ncy,3\n';
 const WIDER_SHEET = 'sample,dose,batch\nann,1,may\nbob,2,may\ncy,3,june\n';
 
-test('P-324: --only reruns a single pipeline item, and accepts a new column with --touch', async (context) => {
+test('P-324: --only reruns a single pipeline item, and --touch --only avoids reruns after a table column is added', async (context) => {
   const shell = new Shell(context);
   const laterSteps = async (): Promise<string[]> => [
     ...(await ranBy(
@@ -97,7 +97,7 @@ test('invalid uses of --only are rejected without modifying the job', async (con
   assert.deepEqual(files(), before);
 });
 
-test('after an interrupted run, --touch accepts a new column except for items with partial output', async (context) => {
+test('if a rerun caused by a new table column is stopped, --touch marks all but the interrupted item as up to date', async (context) => {
   const shell = new Shell(context);
   const script = `: >mid/{sample}; echo {sample} >>ran; while [ -e hold ]; do sleep 0.1; done; echo {dose} >mid/{sample}`;
   shell.write('sheet.csv', SHEET);
@@ -115,7 +115,7 @@ test('after an interrupted run, --touch accepts a new column except for items wi
   assert.deepEqual(await ranBy(shell, 0, ONE, script), ['ann']);
 });
 
-test('--touch adopts a failed item only if --only names it, and never reuses its older result', async (context) => {
+test('--touch marks a failed item as done when --only gives its exact name, but not when --only is a wildcard', async (context) => {
   const shell = new Shell(context);
   const [line, script] = [`${ONE} --max-attempts 1`, `[ {dose} -lt 9 ] && { ${FIT}; }`];
   shell.write('sheet.csv', 'sample,dose\nann,1\n');
@@ -145,7 +145,7 @@ test('--touch --dry-run reports changed data files even if the command has also 
   assert.match(stderr, /the command has changed; ann.dat has changed; mid\/ann has changed/);
 });
 
-test('changed inputs and outdated results are still reported after a --with change or under --only', async (context) => {
+test('a run with --only still reports other outdated results, and a --with change does not hide an edited input', async (context) => {
   const shell = new Shell(context);
   const line = 'run --input in --with ref';
   for (const name of ['in/a', 'in/b', 'ref']) shell.write(name, name);
@@ -157,7 +157,7 @@ test('changed inputs and outdated results are still reported after a --with chan
   assert.match(stderr, /accept: a: a --with path has changed\n.*accept: b: its input has changed/);
 });
 
-test('results omits a result overwritten by a failed attempt, in a table with a column named id', async (context) => {
+test('flockstep results omits a result whose output a failed attempt overwrote, even if the table has an "id" column', async (context) => {
   const shell = new Shell(context);
   const line = 'run --table sheet.csv --name {id} --makes mid/{id} --max-attempts 1';
   for (const [status, options, sheet] of [

@@ -92,7 +92,7 @@ test("requests made by the root user are written as the job's owner", async (t) 
   );
 });
 
-test('a job rejects requests once gc has retired it', async (t) => {
+test('a job rejects requests once gc --retire has removed it', async (t) => {
   const job = await finishedJob(t);
   const add = job.start(['add', '--each-line', '-'], { stdin: null });
   // Write more than the pipe can buffer. When the write completes, the command must have opened the
@@ -114,7 +114,7 @@ test('wait does not report success for a run that was rejected before it opened 
   await job.ask('wait', 2);
 });
 
-test('verify accepts results from a retired job alongside those of its successor', async (t) => {
+test('verify accepts an output directory with results from both before and after gc --retire', async (t) => {
   const job = await finishedJob(t);
   await job.ask('gc --retire --yes');
   await job.ask('run -- sh work.sh {} ::: b');

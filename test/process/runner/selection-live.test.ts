@@ -11,7 +11,7 @@ import { COMMAND, outcomeOf, Project } from '../second-run-helpers.ts';
 import { inLongForm } from '../../support/long.ts';
 
 for (const isVisible of [true, false])
-  test(`a joiner ${isVisible ? 'runs' : 'sets aside'} the files of a master that has left`, async (t) => {
+  test(`a joining master ${isVisible ? 'runs' : 'sets aside'} the unfinished inputs of a master that has left`, async (t) => {
     const project = new Project(t, { 'a/1': '1', 'a/2': '2', 'a/3': '3', 'b/x': 'x' });
     const master = (input: string): Running =>
       project.start(

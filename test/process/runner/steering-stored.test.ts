@@ -97,7 +97,7 @@ test('add on a stopped job rejects a whole table if one row has an invalid resou
 });
 
 for (const isSameEpoch of [false, true])
-  test(`the requests of a retired job do not apply to the next job${isSameEpoch ? ' with the same --epoch' : ''}`, async (t) => {
+  test(`requests stored before gc --retire do not apply to the next job${isSameEpoch ? ' with the same --epoch' : ''}`, async (t) => {
     const job = steeredJob(t, 2);
     const line = `${MASTER} --input in${isSameEpoch ? ` --epoch ${'e'.repeat(64)}` : ''}`;
     job.makeInputs('more', 'x');

@@ -31,7 +31,7 @@ test('narrowing --accept-exit marks a result as outdated in run, status, why, re
   assert.deepEqual(shell.lines('ran'), ['10', '3', '3']);
 });
 
-test('an item accepted at its timeout is not considered lost if its --makes path is missing', async (context) => {
+test('with --accept-exit timeout, a timed-out item stays done even if it never wrote its --makes path', async (context) => {
   const shell = new Shell(context);
   const line = 'run --timeout 0.2 --accept-exit timeout --makes out/{} --rerun changed';
   await shell.expect(0, line, 'sleep 600', ':::', 'a');

@@ -21,7 +21,7 @@ test('{rel} expands to the path relative to the input directory and never escape
   assert.deepEqual(relOf({ name: 'x', from: [], parameters }), { argv: ['column.txt', 'column'] });
 });
 
-test('a --makes path belongs to an item only if it has a placeholder, and unusable paths are rejected', () => {
+test('a --makes path without a placeholder is shared by all items, and invalid --makes paths are rejected', () => {
   const shared = { ref: '/ref' };
   const of = (path: string, values: Partial<CommandValues> = {}): string | undefined => {
     const [declared] = declaredPathsOf({ makes: [path], shared }, '/here')({ ...FILE, ...values });

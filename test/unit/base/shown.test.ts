@@ -105,7 +105,7 @@ test('the root master totals the busy workers only once every master has reporte
   assert.equal(totalBusyWorkers(2, peersOf([1, 3])), null, 'one has said nothing yet');
 });
 
-test('a full heartbeat register drops only display fields', () => {
+test("when a master's state file is full, only the fields used for status display are omitted", () => {
   const capacity = registerCapacityBytes(2);
   const written: Uint8Array[] = [];
   const own = new OwnRegister({

@@ -118,7 +118,7 @@ const busyRoot = async (
   return { state, directory, own, peers, partners, mail, send, poll };
 };
 
-test('during a message burst, each incoming frame takes one short read and each reply uses a burst write', async (context) => {
+test('during a burst of messages, a master reads each peer update with one small read and replies with one write', async (context) => {
   const { state, own, mail, send, poll } = await busyRoot(context, { size: 4 });
   for (let round = 0; round < 40; round += 1) {
     send();
@@ -164,7 +164,7 @@ test('a reader catches up to the newest frame within two quick polls, or one pol
   assert.equal(state.byName, 0);
 });
 
-test("a reader closes a silent peer's register and falls back to reading by path without resetting the silence timer @mutants", async (context) => {
+test("a master closes a silent peer's state file and polls it by path, without resetting the peer's timeout @mutants", async (context) => {
   const { state, peers, partners, poll } = await busyRoot(context);
   await poll(250);
   await poll(250);

@@ -165,7 +165,7 @@ test('P-87 with more than 64 clients, renewals rotate lock holding through subse
   }
 });
 
-test("each master's free lock is assigned to exactly one representative on another client", () => {
+test("in the lock proof, each master's unheld lock is assigned to exactly one master on another client", () => {
   const topology = topologyOf(
     ['a', 'b', 'a', 'c', 'c'].map((client, rank) => member(rank, client)),
   );

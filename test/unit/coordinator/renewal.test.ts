@@ -259,7 +259,7 @@ test('P-99: a renewal timeout counts as one failure if the view cannot change', 
   golden(t, world.reported[0]?.fatal.join());
 });
 
-test('a renewal timeout only suspends a changeable view, unless the state directory was replaced', async (t) => {
+test('a renewal timeout is not fatal if membership can change, unless the state directory was replaced', async (t) => {
   for (const isExchanged of [false, true]) {
     const unheard: string[] = [];
     const world = await World.of(['a', 'b'], { onTimeout: ({ message }) => unheard.push(message) });

@@ -129,7 +129,7 @@ test('P-171 an invalid view transition is rejected with a specific reason', (t) 
   for (const view of table) golden(t, validateViewTransition(before, view));
 });
 
-test('P-182 failures of one master alone do not end the job', () => {
+test('P-182 errors that affect a single master do not end the job', () => {
   for (const code of [
     'E_EVICTED',
     'E_MEMBER_LOST',

@@ -26,7 +26,7 @@ test('--keep-order prints each output as soon as all preceding outputs are print
   assert.deepEqual(passed, [1, 2, 3, 99, 4, 5], 'what has no place waits for nobody');
 });
 
-test('--keep-order skips a missing item once every master has twice reported being past it', () => {
+test('--keep-order stops waiting for a missing item once all masters confirm that they have moved on to later items', () => {
   const { order, passed } = ordered(2);
   for (const place of [4, 3, 8]) order.add(place, place);
   order.setFirstOpen(0, 6);

@@ -377,7 +377,7 @@ test('--lock names is suggested only if kernel locks are host-local or unavailab
   );
 });
 
-test('an aborted run with nothing left to do counts as failed only if its lock failed or it had no items', () => {
+test('a run aborted after all items finished counts as failed only after a lock error or if the job is empty', () => {
   const finished = items({ pending: 0, leased: 0, done: 10 });
   const none = { ...finished, items: 0, done: 0 };
   const codes = ['E_CONTROL', 'E_NOT_QUALIFIED', 'E_MEMBER_LOST'];
@@ -461,7 +461,7 @@ test('flockstep why does not suggest starting a master manually for a submitted 
   golden(t, why.causes.map(({ remedy }) => remedy).join('\n'));
 });
 
-test('flockstep why explains that rerunning a retired job starts a new job', () => {
+test('flockstep why explains that running again after gc --retire starts a new job', () => {
   const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
   assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /starts a new job/);
 });

@@ -31,7 +31,7 @@ const shardWith = (selections: readonly number[]): ShardState => {
 const repeated = (count: number, selection: number): number[] =>
   Array<number>(count).fill(selection);
 
-test('an encoded set of reused calls selects exactly those calls, whichever run last selected them', () => {
+test('the list of Python calls with reused results survives encoding, even if they come from different runs', () => {
   const selections = [1, 1, 2, 2, 2, 5, 5, PRESENT];
   const states = [shardWith(selections)];
   const all = keysOf(0, selections.length);
@@ -46,7 +46,7 @@ test('an encoded set of reused calls selects exactly those calls, whichever run 
   }
 });
 
-test('the set of reused calls stays compact when it includes one call from an older run', () => {
+test('reused Python results are encoded as one run plus exceptions instead of being listed individually', () => {
   const states = [shardWith([...repeated(500, 1), ...repeated(500, 2)])];
   const keys = new Set(keysOf(499, 999));
   assert.deepEqual(encodeReusedSet(states, keys, keys), {
@@ -55,7 +55,7 @@ test('the set of reused calls stays compact when it includes one call from an ol
   });
 });
 
-test('the set of reused calls excludes an unrelated call that finishes after the set is encoded', () => {
+test('an encoded list of reused Python results does not include an unrelated call that finishes later', () => {
   const state = shardWith(repeated(10, 1));
   state.items.set(keyOf(10), { ...doneState(1, ''), phase: 'committing', selection: 1 });
   const keys = new Set(keysOf(0, 10));
@@ -64,7 +64,7 @@ test('the set of reused calls excludes an unrelated call that finishes after the
   assert.deepEqual([...unselectedIn([state], set)], [...keys]);
 });
 
-test('reused calls are stored after a short delay if they encode compactly, and after a long delay otherwise', (t) => {
+test('the Python executor records reused results promptly if the encoded list is short, and waits if it is long', (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });
   const states = [shardWith(repeated(3_000, 1))];
   const lengths: number[] = [];
@@ -89,7 +89,7 @@ test('reused calls are stored after a short delay if they encode compactly, and 
   assert.deepEqual(lengths, [1_500, 1]);
 });
 
-test('a small job lists reused calls individually instead of using the compact encoding', () => {
+test('in a small job, the Python executor lists reused results individually instead of encoding them compactly', () => {
   const states = [shardWith(repeated(99, 1))];
   assert.equal(new ReusedCalls(() => states, assert.fail).keep(keyOf(0)), false);
 });

@@ -75,7 +75,7 @@ test('output that follows a quiet period is read immediately', async (context) =
   assert.equal(await write('next\n'), 'next\n');
 });
 
-test('output batching carries over to the next command unless the previous one disabled it', async (context) => {
+test('a reused output pipe keeps batching its reads for the next command unless batching was turned off', async (context) => {
   const { pipe, write } = await spacedPipe(context);
   assert.equal(pipe.finish(), 'clean');
   pipe.listen();

@@ -112,7 +112,7 @@ const jobOf = (context: TestContext, ...command: string[]) => {
   return { run, verdicts, last };
 };
 
-test('a shared file that changes while a command runs is in doubt until it is edited again', async (t) => {
+test('changing a shared file during a command makes results possibly outdated, and a later edit makes them outdated', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'all.log');
   edit('all.log');
   await run('a');
@@ -123,7 +123,7 @@ test('a shared file that changes while a command runs is in doubt until it is ed
   assert.equal(await verdicts(), 'a edited all.log, b edited all.log, c edited all.log');
 });
 
-test('if a command names too many paths to record, the directory of the excess is reported as unlisted', async (t) => {
+test('if a command names more than 1024 paths, the directory of the remaining paths is reported as not compared', async (t) => {
   const names = Array.from({ length: 1100 }, (_, index) => `data/${index}`);
   const { verdicts, last } = jobOf(t, 'x');
   edit(...names);
@@ -154,7 +154,7 @@ test('a file created by a superseded attempt is still treated as output', async 
   assert.equal(await verdicts(), '');
 });
 
-test("an item's file that changes mid-command counts as edited if another item's command leaves its file unchanged", async (t) => {
+test('a file changed during its command counts as a user edit once another item runs without changing its own file', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a', 'b', 'c');
   for (const name of ['a', 'b']) await run(name, () => edit(name));
@@ -179,7 +179,7 @@ test('swapping files with equal size and mtime counts as a change, but copying o
   assert.equal(await verdicts(), 'a edited a, b edited b');
 });
 
-test('a missing path that appears later is a change, but a bare word counts only for failed items', async (t) => {
+test('creating a missing file outdates a result if the argument naming it looks like a path or the item failed', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'reads/{}.fq');
   await run('done');
   await run('failed', undefined, true);
@@ -188,7 +188,7 @@ test('a missing path that appears later is a change, but a bare word counts only
 });
 
 for (const count of [0, 70])
-  test(`change detection ignores output in a case directory with ${count} extra files, across reruns`, async (t) => {
+  test(`in an item's directory with ${count} extra files, input changes are detected and output changes are ignored`, async (t) => {
     const { run, verdicts } = jobOf(t, 'sh', '-c', 'cd {} && x INPUT >log');
     const solve = (name: string) =>
       run(name, () => edit(`${name}/OUTPUT`, `${name}/log`, `${name}/1/U`));
@@ -209,7 +209,7 @@ for (const count of [0, 70])
     }
   });
 
-test('known output inside a copied case directory is not reported as in doubt', async (t) => {
+test("a file that one item's command created is also recognized as output in a copy of that item's directory", async (t) => {
   const { run, verdicts } = jobOf(t, 'x', '{}');
   edit('a/INPUT', 'copy/INPUT', 'copy/post/t', 'copy/other/t');
   await run('new', () => edit('new/x'));
@@ -233,7 +233,7 @@ test('items that share a directory do not make each other outdated', async (t) =
   );
 });
 
-test('a directory with too many entries is reported as unlisted', async (t) => {
+test('a directory with too many entries is reported as not compared', async (t) => {
   const { run, verdicts } = jobOf(t, 'x', 'db');
   fs.mkdirSync('db');
   for (let at = 0; at <= DIRECTORY_NAMES_MAX; at += 1) fs.writeFileSync(`db/${at}`, '');
@@ -254,7 +254,7 @@ test('a directory named by all items is examined only once', async (t) => {
   for (const paths of last.values()) assert.deepEqual(await differing(paths), []);
 });
 
-test('a write to a shared directory does not put results of a newer command revision in doubt', () => {
+test("a command's write to a shared directory does not affect results from a later version of the command", () => {
   const rule = new PathRule();
   const read = { name: 'db', directory: {} };
   rule.noteWrites([{ ...read, during: 'changed' }], [], 2);
@@ -264,7 +264,7 @@ test('a write to a shared directory does not put results of a newer command revi
   );
 });
 
-test('a shared file stays in doubt while an unfinished command may have written it', () => {
+test('a change to a shared file does not count as a user edit while an unfinished command may have made it', () => {
   const log = { name: 'log', during: 'changed', file: { bytes: 1, modifiedNs: '1' } } as const;
   const verdicts = [true, false].map((isUnfinished) => {
     const rule = new PathRule(() => isUnfinished);
@@ -274,7 +274,7 @@ test('a shared file stays in doubt while an unfinished command may have written 
   assert.deepEqual(verdicts, ['doubted', 'edited']);
 });
 
-test('declaring a path with --makes clears its in-doubt state, whether it is relative or absolute', () => {
+test('a file changed during a command counts as output once --makes declares it, by relative or absolute path', () => {
   const { absolute } = new PathComparison().port;
   const paths = ['log', resolve('log'), 'other'].map((name) => ({
     name,
@@ -295,7 +295,7 @@ test('replacing a file with a directory counts as a change', async (t) => {
   assert.equal(await verdicts(), 'a edited ref');
 });
 
-test('concurrent short commands share one check of a common file, which is repeated after it expires', async (t) => {
+test('a file used by many concurrent commands is checked once, and checked again when the cached result expires', async (t) => {
   jobOf(t, 'x');
   edit('ref');
   const { mock } = t.mock.method(FileFinder.prototype, 'exists');

@@ -118,7 +118,7 @@ for (const [release, ending] of [
     return old;
   };
 
-  test(`a staging directory from ${release} is discarded along with the next attempt`, async (t) => {
+  test(`discarding an attempt also removes the previous attempt's staging directory left by ${release}`, async (t) => {
     const scene = setUp(t);
     await scene.master().stage(ITEM, 1);
     const old = moveBack(scene);
@@ -273,7 +273,7 @@ const FOREIGN: Readonly<Record<string, (path: string) => void>> = {
 for (const where of ['sealed', 'published'] as const)
   for (const how of Object.keys({ ...BROKEN, ...FOREIGN })) {
     const isReplaced = where === 'published' && how in BROKEN;
-    test(`a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how} @mutants`, async (t) => {
+    test(`when publishing a result, a damaged ${where} record is ${isReplaced ? 'replaced' : 'named'}: ${how} @mutants`, async (t) => {
       const { master, at } = setUp(t);
       const { record, digest } = await sealed(master(), 1, {});
       const good = Buffer.from(record);

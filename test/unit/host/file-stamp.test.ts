@@ -23,7 +23,7 @@ test('a new ctime counts as a change unless the link count or mode also changed'
   assert.ok(!isUnchanged(base, status({ ctimeNs, mode: 0n, mtimeNs: 1n })));
 });
 
-test('a stored size and mtime still match a copy with a truncated mtime, but no other difference', () => {
+test('a file counts as unchanged if its mtime merely lost precision, but not if its size or mtime otherwise differs', () => {
   const stored = { bytes: 3, modifiedNs: '7123456789' };
   for (const modifiedNs of ['7123456789', '7123456700', '7123456000', '7000000000']) {
     assert.ok(matchesStamp(stored, { bytes: 3, modifiedNs }), modifiedNs);

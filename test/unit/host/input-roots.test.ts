@@ -67,7 +67,7 @@ test('input directories moved together are matched to the originals by name', (t
   );
 });
 
-test('a new input directory is not mistaken for a move of one that the previous run did not use', (t) => {
+test('a new input directory is not mistaken for a renamed one that was last used two runs ago', (t) => {
   const { at, run, origin } = jobIn(t, ['b1', 'b2', 'b3']);
   run(['b1']);
   run(['b2']);

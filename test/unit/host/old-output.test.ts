@@ -94,7 +94,7 @@ test("an item's value can be its own --makes path, even with a second path neste
   assert.deepEqual(names(), ['a', 'a/log']);
 });
 
-test('--clean backs up a pre-existing file that a command brought into its output, unless the rerun restores it', async (t) => {
+test("--clean backs up a user's file that a command moved or copied into its output, unless the rerun recreates it", async (t) => {
   put(enterNewDirectory(t), {
     'raw/a': 'the only copy',
     'raw/b': 'a template',
@@ -130,7 +130,7 @@ test("a user's file is still backed up if a command has only touched it", async 
   assert.deepEqual(names(), ['.a.yours', '.a.yours/notes']);
 });
 
-test('a --makes path is overwritten without a backup only if it predates the job', async (t) => {
+test("a user's file at a --makes path is backed up before being overwritten, unless it was there before the job", async (t) => {
   put(enterNewDirectory(t), { 'out/old': 'of another job', draft: 'moved in later' });
   awaitTick();
   put('.', { [`.flockstep/${layout.job('job')}`]: '' });
@@ -301,7 +301,7 @@ test('an edited output is backed up even if its path is a user-created symlink',
   assert.equal(fs.readFileSync('out/a.yours', 'utf8'), 'proofread');
 });
 
-test('edits are backed up through command-created symlinks and symlinks inside an output directory', async (t) => {
+test("a rerun backs up the user's edits even if the output directory or a file in it is a symlink", async (t) => {
   enterNewDirectory(t);
   const write = (text: string) => () => {
     put('scratch', { page: text, table: text });

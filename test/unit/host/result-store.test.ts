@@ -104,7 +104,7 @@ const scene = (context: TestContext, results: 'files' | 'table' = 'files') => {
   return { root, store, open, calls, appended, at, write, publish, spool, failNext };
 };
 
-test("a failed attempt's long output is synced before it is linked into files/, and its directories after", async (t) => {
+test("storing a failed attempt's long output syncs the file, links it into files/, then syncs the directories", async (t) => {
   const { store, calls, spool } = scene(t);
   const staged = spool(1);
   await store.publishFailure(ITEM, 1, recordOf(1, { isLong: true, reason: 'bad' }));
@@ -419,7 +419,7 @@ test('sealing a result syncs symlink targets and files with non-UTF-8 paths', as
     assert.ok(calls.includes(`sync ${dirname(outputLayout.file(file.sha256))}`), file.name);
 });
 
-test('an {out} that exceeds --max-out-files is preserved as a directory, even if listed twice', async (t) => {
+test('an {out} directory that exceeds --max-out-files is rejected, but its files are preserved', async (t) => {
   const { root, at, write } = scene(t);
   class CrowdedFiles extends RealOutputFiles {
     override walk(path: string) {

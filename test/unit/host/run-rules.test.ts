@@ -37,7 +37,7 @@ test('a command counts as timed out or stopped only if the signal reached it', (
   assert.deepEqual(verdicts(STOP, MISSED, LEADER_ENDED), []);
 });
 
-test('output held open outside the process group can mark a command as stopped, but not as timed out', () => {
+test('a command whose detached child keeps its output open can count as stopped, but not as timed out', () => {
   assert.deepEqual(verdicts(STOP, MISSED, LEADER_ENDED, HELD), ['isStopped']);
   assert.deepEqual(verdicts(TIMEOUT, MISSED, LEADER_ENDED, HELD), []);
   assert.deepEqual(verdicts(LEADER_ENDED, HELD), []);

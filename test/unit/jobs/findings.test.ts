@@ -102,7 +102,7 @@ test('bug details list the source lines if there is more than one', () => {
   assert.doesNotMatch(formatBugDetails(BUG, VIEW), /^lines:/m);
 });
 
-test('the findings list explains its counts only if they differ from those in status', () => {
+test('flockstep findings explains its total if it differs from the crash and hang counts in status', () => {
   assert.match(list([BUG]), /^count: +51 in all; status .*: 100 crashes, 50 hangs$/m);
   assert.doesNotMatch(list([{ ...BUG, count: 150 }]), /^count:/m);
 });

@@ -99,7 +99,7 @@ class Campaign {
 const ABORT = at('abort', 'main', 10);
 const OVERFLOW = at('overflow', 'copy', 20);
 
-test('a bug at its input limit only counts further crashes, but smaller inputs and new bugs are kept', async () => {
+test('once a bug has the maximum number of stored inputs, further crashes are counted but only smaller ones are stored', async () => {
   const campaign = new Campaign();
   await campaign.commit(many(150, ABORT));
   await campaign.commit([
@@ -117,7 +117,7 @@ test('a bug at its input limit only counts further crashes, but smaller inputs a
   assert.equal(newestBug?.title, 'overflow in copy (app.c:20)');
 });
 
-test('only failed checks are split into bugs by line number, and duplicate inputs count once', async () => {
+test('aborts on different lines of a function are separate bugs, but overflows in one function are a single bug', async () => {
   const campaign = new Campaign();
   const batch = [
     crash('a', ABORT),
@@ -304,7 +304,7 @@ test('when reclassification splits a bug, the original keeps its ID and the othe
   assert.deepEqual(await campaign.due(), []);
 });
 
-test('a failed check is merged into an existing SIGABRT bug at the same location', async () => {
+test('a failed assertion is grouped with an existing SIGABRT bug at the same source location', async () => {
   const frames = [{ function: 'parse', file: 'app.c', line: 12 }];
   const campaign = new Campaign();
   await campaign.commit([crash('a', { type: 'SIGABRT', frames, isCheck: true }, 1)]);

@@ -133,7 +133,7 @@ test('a failure record is withdrawn if the lease was revoked', async () => {
   assert.deepEqual(calls, ['supersede 1', 'publish failure', 'supersede 2', 'discard']);
 });
 
-test('an item with no output gets a result record only if a results table may contain an older one', async () => {
+test('an item with no output gets a result record only if an older row in a results table may need replacing', async () => {
   for (const token of [1, 2]) {
     const { calls, commit } = scene({
       mayHaveTableLine: async (wasGrantedBefore) => wasGrantedBefore,

@@ -33,7 +33,7 @@ const eventsIn = (gate: Gate): GateEvent[] => [
   })),
 ];
 
-test('a new master may not claim, start or write, and each kind of hold blocks specific actions', () => {
+test('a master claims and starts no items while starting up, draining, paused or voting to finish the job', () => {
   assert.deepEqual(rights(CLOSED_GATE), [false, false, false]);
   assert.deepEqual(rights(OPEN), [true, true, true]);
   assert.deepEqual(rights(stepGate(OPEN, { kind: 'drain' })), [false, false, true]);

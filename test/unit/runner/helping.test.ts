@@ -113,7 +113,7 @@ test('P-148: idle masters claim from other shards immediately if there are enoug
   assert.equal(Math.max(...waitsFor({ pending: 900, shards: 40 })), 0);
 });
 
-test('P-148: if items are scarce, about one idle master per spare item claims immediately and the rest wait', () => {
+test('P-148: when few items remain, only about as many idle masters as there are spare items try to claim at once', () => {
   const waits = waitsFor({ pending: MASTERS + 16, shards: 4 });
   const atOnce = waits.filter((ms) => ms === 0).length;
   assert.ok(atOnce >= 14 && atOnce <= 18, `${atOnce} helpers`);

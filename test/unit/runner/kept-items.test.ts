@@ -82,14 +82,14 @@ const outside = ({ items, selection }: ShardState): string[] =>
 
 const kindsOf = (operations: readonly Operation[]): string[] => operations.map(({ kind }) => kind);
 
-test('reselecting finished items records the excluded or the included ones, whichever are fewer', async () => {
+test('a resumed run records either the finished items it selects or those it omits, whichever list is shorter', async () => {
   const most = await runOn(await finished(), 2).list(ALL.slice(1, -1));
   assert.deepEqual(most, [{ kind: 'keep', from: 1, except: [itemOf(11)] }]);
   const few = await runOn(await finished(), 2).list(ALL.slice(1, 4));
   assert.deepEqual(kindsOf(few), ['select', 'select', 'select']);
 });
 
-test('bulk reselection is used only above a minimum job size, and old failures count as inherited', async () => {
+test('a resumed run selects finished items in bulk only in a large job, and counts earlier failures either way', async () => {
   for (const keptItemsMin of [ALL.length, ALL.length + 1]) {
     const state = await finished();
     const written = await runOn(state, 2, { keptItemsMin }).list(ALL);
@@ -143,7 +143,7 @@ test('a snapshot reflects a bulk reselection only if captured after it', async (
     assert.deepEqual(outside(restored(captureShard(withDigest(state), isPacked))), []);
 });
 
-test('bulk reselection rejects the current selection as its source and does not double-count failures', async () => {
+test('selecting finished items in bulk requires an earlier selection and counts each failed item once', async () => {
   const state = await finished();
   runOn(state, 2);
   const draft = new Draft(state, ORIGIN);

@@ -215,7 +215,7 @@ test('ledger writes wait instead of failing if a peer enters the next view first
   for (const moved of await Promise.all(completing)) assert.ok(moved.ok);
 });
 
-test('members collectively fence every shard, for any number of members and shards', async () => {
+test('a new view locks earlier writers out of every ledger shard, for any number of masters and shards', async () => {
   for (const [size, shards] of [
     [1, 4],
     [3, 4],

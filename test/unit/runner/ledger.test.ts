@@ -207,7 +207,7 @@ test('a repeated commit writes nothing, and a commit of another record is a conf
   ]);
 });
 
-test('no-op requests write nothing, and a view is recorded only with other operations or a fence', () => {
+test('a ledger request that changes nothing writes no transaction, except to lock out writers of earlier views', () => {
   const fresh = emptyShard(epoch, 0, 1);
   const nothing = prepare(fresh, writer, [{ kind: 'claim', count: 3 }]);
   assert.ok(nothing.ok);

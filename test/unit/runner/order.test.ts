@@ -117,7 +117,7 @@ test('P-167: no item is claimed while an earlier one is still being added to ano
   assert.deepEqual(await granted(ledger, 1), range(31));
 });
 
-test('P-167: with two masters, claims follow input order within own shards, or only priority for short items', async () => {
+test('P-167: with two masters, long items are claimed roughly in input order, and short items by priority alone', async () => {
   const pair = async (): Promise<Ledger> => {
     const ledger = await alone(new World(1), { members: [first, second] });
     await ledger.add(range(200).map((index) => ({ ...listed(index), rank: index < 160 ? 0 : 1 })));

@@ -92,7 +92,7 @@ const throughSnapshot = (state: ShardState): ShardState => {
   return back.state;
 };
 
-test("an item's from, delay and exhausted fields survive snapshots until they no longer apply", () => {
+test('ledger snapshots preserve an item\'s "from", "delay" and "exhausted" fields', () => {
   let state = emptyShard(EPOCH, 0, 1);
   const keysAfter = (request: LedgerRequest, more = {}): unknown[] => {
     ask(state, request, more);

@@ -68,7 +68,7 @@ test('in a pool without queuing, a worker gets an item only after it reports rea
   assert.equal(slots.freeCount, 0);
 });
 
-test('the lease of a returned assignment is retained only with a single master and a queuing pool', () => {
+test('a master keeps the lease on an item returned unstarted only if it is the sole master and its workers have queues', () => {
   assert.equal(slotsFor(QUEUING).keepsReturned, true);
   assert.equal(slotsFor(QUEUING, { masters: 2 }).keepsReturned, false);
   assert.equal(slotsFor({}).keepsReturned, false);

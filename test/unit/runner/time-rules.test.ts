@@ -23,7 +23,7 @@ test('the shutdown margin is one minute for a long time limit and half of a very
   ]);
 });
 
-test("an item's estimated duration starts at --timeout, then becomes 1.5 times that of the slower items", () => {
+test("an item's estimated duration is --timeout at first, then 1.5 times a high percentile of observed durations", () => {
   const limited = new DurationEstimate({ timeoutMs: 10 * MINUTE, workMs: 60 * MINUTE });
   assert.equal(limited.ms, 10 * MINUTE);
   limited.note(1_000);

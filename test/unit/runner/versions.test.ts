@@ -16,7 +16,7 @@ import { RewrittenInputs } from '../../../src/runner/scheduler/rewritten-inputs.
 import { fixture } from '../support/inputs.ts';
 import { FileFinder } from '../../../src/host/inputs/paths/path-recorder.ts';
 
-test('a program edited and restored mid-command has an unknown version, but a new hard link is no change', async (t) => {
+test('editing and restoring a program during a command counts as a change, but adding a hard link to it does not', async (t) => {
   const path = join(fixture(t).inputs, 'solve');
   const write = (text: string): void => {
     fs.writeFileSync(path, text);
@@ -44,7 +44,7 @@ test('a program edited and restored mid-command has an unknown version, but a ne
   assert.equal(await during(() => fs.rmSync(path)), CHANGED_PROGRAM_DIGEST);
 });
 
-test('short commands share one dependency check after they exit', async () => {
+test('short commands that finish together trigger a single check for changed files', async () => {
   let looks = 0;
   let wake = (): void => undefined;
   const clock = { now: () => 0, sleep: () => new Promise<void>((resolve) => (wake = resolve)) };
