@@ -27,7 +27,7 @@ test('a deadlock fails all pending operations and reports what each member is wa
   };
   const expected = new RegExp(
     'deadlock: member 0 waits in broadcast with root 1; ' +
-      'member 1 waits in receive from 0 with tag 7, send to 2 with tag 3; member 2 has begun no operation',
+      'member 1 waits in receive from 0 with tag 7, send to 2 with tag 3; member 2 has not started an operation',
   );
   const operations = [
     first.broadcast(null, 1),
