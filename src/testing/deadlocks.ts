@@ -19,7 +19,10 @@ const POLL_MS = 1_000;
  * pending work (zlib's, for example).
  */
 const REAL_QUIET_MS = 2_000;
-/** The number of attempts for a procedure that misses its deadline. */
+/**
+ * How many times a procedure may be attempted if it keeps missing its deadline. The watch allows
+ * time for all of these attempts before it reports a deadlock.
+ */
 const PROCEDURE_ATTEMPTS = 3;
 /** Periodic agent messages, which do not count as activity. */
 const IDLE_MESSAGES = new Set(['renewed', 'progress']);

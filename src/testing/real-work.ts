@@ -27,8 +27,9 @@ const runnerTimersMax = (): number => {
 
 export class RealWork {
   /**
-   * The estimated number of the test runner's timers. They are pending throughout a test, so the
-   * lowest count seen so far is an upper bound.
+   * The estimated number of timers that belong to the test runner rather than the test. The
+   * runner's timers stay pending throughout a test, so there cannot be more of them than the lowest
+   * total seen so far.
    */
   private runnerTimers = Math.min(
     runnerTimersMax(),
@@ -47,8 +48,8 @@ export class RealWork {
   }
 
   /**
-   * True if the test itself appears to be waiting for a timer. It then has one pending
-   * continuously, whereas the reporter's redraw timers are intermittent.
+   * True if the test itself appears to be waiting for a timer. Under Jest, an extra timer must stay
+   * pending for `REDRAW_MS_MAX` to count, which rules out the reporter's short redraw timers.
    */
   private hasOwnTimer(timers: number): boolean {
     this.runnerTimers = Math.min(this.runnerTimers, timers);

@@ -7,8 +7,9 @@ import type { Concurrency } from '../ports/concurrency.ts';
 type Work<T> = (value: T, index: number) => Promise<void> | void;
 
 /**
- * Whether more than one iteration can run at once. Most loops cover a single file or are limited to
- * one lane (on a local disk), and skip the overhead of managing lanes.
+ * Whether more than one iteration can run at once. If not, a plain loop avoids the overhead of
+ * managing lanes. That is the common case: most loops cover a single file, or run on a local disk,
+ * where the concurrency is 1.
  */
 const canOverlap = (values: Iterable<unknown>, concurrency: Concurrency): boolean =>
   concurrency !== 1 && !(Array.isArray(values) && values.length <= 1);

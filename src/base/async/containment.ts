@@ -34,8 +34,8 @@ export const describe = (error: unknown): string =>
   }).value ?? 'failed with an error that cannot be described';
 
 /**
- * Runs an operation that may hang, and throws at the deadline. If the operation succeeds later, its
- * value goes to `late`, which must release it.
+ * Runs an operation that may hang, and throws at the deadline. If the operation succeeds after
+ * that, its result is passed to `late` for cleanup, such as closing a descriptor.
  */
 export type Bounded = <T>(
   what: string,
@@ -44,8 +44,8 @@ export type Bounded = <T>(
 ) => Promise<T>;
 
 /**
- * A timeout does not indicate a hang if the operation started with less than this fraction of the
- * total time left.
+ * An operation that times out counts as hung only if at least this fraction of the overall time
+ * limit remained when it started. Otherwise, it may simply have started too late.
  */
 export const FAIR_FRACTION = 0.25;
 
@@ -61,9 +61,9 @@ const EXPIRED: unique symbol = Symbol('expired');
 const IMMEDIATE_TURNS = 32;
 
 /**
- * A timeout is split into two sleeps, and this is the maximum length of the second. If the process
- * is suspended during the first sleep, the operation still has time to finish after the process
- * resumes.
+ * A timeout is implemented as two consecutive sleeps, and this is the maximum length of the second.
+ * A single sleep could expire while the process is suspended, and report a hang as soon as it
+ * resumes. The second sleep gives the operation time to finish in that case.
  */
 const LAST_WAIT_MS_MAX = 1_000;
 
@@ -100,7 +100,8 @@ export const boundedBy =
       running.then(late).catch(onLateError);
       throw new FlockstepError('E_LOCK', operationTimeoutMessage(what, isFair));
     } finally {
-      // Without a reason, each abort would construct an exception with a stack trace.
+      // Pass a reason, because `abort()` would otherwise construct an exception with a stack trace,
+      // which is slow.
       timer.abort('settled');
     }
   };

@@ -55,7 +55,8 @@ export class Lifetime {
     if (signal !== undefined) setMaxListeners(0, signal);
     if (!this.#hasEnded) {
       const timer = new AbortController();
-      // Without a reason, each abort would construct an error with a stack trace.
+      // Pass a reason, because `abort()` would otherwise construct an error with a stack trace,
+      // which is slow.
       const cancel = (): void => timer.abort('cancelled');
       this.#timers.add(timer);
       signal?.addEventListener('abort', cancel);

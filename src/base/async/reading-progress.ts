@@ -7,7 +7,7 @@ export interface ReadingListener {
   onRead(path: string, bytes: number): void;
   /** `action` names a pass over the items, such as "exporting". `total` may be an estimate. */
   onItems(action: string, count: number, total?: number): void;
-  /** Describes a pass whose length does not depend on the number of items. */
+  /** Reports a phase of reading whose progress cannot be counted in items. `text` describes it. */
   onPass?(text: string): void;
 }
 

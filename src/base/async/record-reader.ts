@@ -94,8 +94,9 @@ export interface RecordWaitOptions {
 export type ReadPorts = { readonly directory: SharedDirectory; readonly clock: Clock };
 
 /**
- * Reads a record that was listed or announced by a peer, and that is never removed. Waits until
- * this client sees its name and its content.
+ * Reads a record that is known to exist, because it appeared in a listing or a peer referred to it.
+ * Waits until its name and content are visible on this host. For a record that may be removed in
+ * the meantime, use `readUnlessRemoved`.
  */
 export const readRecord = async <T extends { digest: string }>(
   ports: ReadPorts,
@@ -150,8 +151,8 @@ export const listWithRetry = async (
 ): Promise<string[]> => (await withRetry(directory, () => directory.listFresh(path))) ?? [];
 
 /**
- * Like `listFresh`, but also finds a directory that this host has cached as missing because it
- * looked before the directory was created.
+ * Like `listFresh`, but also finds a newly created directory that this host still has cached as
+ * missing from an earlier lookup.
  */
 export const listEvenIfNew = (
   directory: Pick<SharedDirectory, 'listFresh' | 'existsNow'>,

@@ -39,8 +39,8 @@ const IMMEDIATE_TRIES = 3;
 /** A call that has not returned after this time is logged. */
 const SLOW_CALL_MS = 5_000;
 /**
- * These methods read all of a command's output, so a long call does not indicate a hung file
- * system.
+ * Methods that are never logged as slow. They read all of a command's output, so a long call does
+ * not indicate a hung file system.
  */
 const UNBOUNDED_METHODS: ReadonlySet<string> = new Set<keyof CorpusPort>([
   'inventory',
@@ -171,7 +171,11 @@ export class RetryPolicy {
     });
   }
 
-  /** Makes one call of a port's method, which may be synchronous or asynchronous. */
+  /**
+   * Calls a port's method with retries. A synchronous failure is retried immediately, a few times.
+   * If the method returns a promise, a rejection is retried with backoff, and the call is tracked
+   * for `logSlowCalls`.
+   */
   call(method: string, path: string, invoke: () => unknown): unknown {
     let first: unknown = retryAtOnce(invoke);
     if (!types.isPromise(first)) return first;
@@ -244,7 +248,8 @@ const CORPUS_METHODS: Retryable<CorpusPort> = {
   // A scan retries its own steps, through ScanShare.persist.
   scan: false,
   sources: true,
-  // This call only produces a warning, which is not worth waiting for the server.
+  // Not retried: the result is only used for a warning, which does not justify waiting for the
+  // server to recover.
   findAppeared: false,
   open: true,
   layOut: true,
@@ -319,9 +324,11 @@ export const withRetry = <T>(port: object, step: () => T | Promise<T>): Promise<
   policyOf(port)?.retry(step) ?? step();
 
 /**
- * Retries a step that returns its failure instead of throwing it. `errnoIn` extracts an outcome's
- * errno, or null. Resolves to the first outcome that is not a server or connection error, or to the
- * last outcome if the retry loop `persist` gives up.
+ * Retries a step that returns its failure instead of throwing it. `errnoIn` extracts the errno from
+ * an outcome, or returns null. `persist` is the retry loop to use, such as `retryProofStep`.
+ *
+ * Resolves to the first outcome that is not a server or connection error. If `persist` gives up,
+ * resolves to the last failed outcome.
  */
 export const retryOutcome = async <T>(
   persist: (step: () => Promise<T>) => Promise<T> | T,

@@ -263,7 +263,10 @@ export const remedyOf = (code: ErrorCode, command?: string): string | null => {
   return ERRORS[code].remedy;
 };
 
-/** Maps a code from another process to a known one. An unknown code becomes E_CONTROL. */
+/**
+ * Validates an error code that was received from another process. A code that this release does not
+ * know becomes E_CONTROL.
+ */
 export const knownCode = (code: string): ErrorCode =>
   Object.hasOwn(ERRORS, code) ? (code as ErrorCode) : 'E_CONTROL';
 
@@ -303,7 +306,7 @@ export interface DeclaredDetails {
   readonly failedGeneration?: string;
   /** A file of the lock proof was read before its writer had finished it. */
   readonly tooEarly?: boolean;
-  /** For E_BATCH, true if the request certainly queued no batch job. */
+  /** For E_BATCH, true if it is certain that the failed request did not queue a batch job. */
   readonly isRefusal?: boolean;
   /** For E_BATCH, the lines printed by the batch system's command, such as `sbatch`. */
   readonly lines?: readonly string[];
@@ -318,8 +321,8 @@ export interface DeclaredDetails {
   /** For E_BATCH, true if the batch command was not found on this host. */
   readonly isNotInPath?: boolean;
   /**
-   * For E_USAGE, what is wrong with a batch system option, without naming the flockstep flag that
-   * supplied it.
+   * For E_USAGE, a description of what is wrong with an option for the batch system. The text does
+   * not name the flockstep flag through which the option was passed.
    */
   readonly batchOptionFault?: string;
 }

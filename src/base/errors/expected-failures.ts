@@ -41,7 +41,10 @@ export const unlessFailing = <T>(call: () => T): T | null => {
   }
 };
 
-/** Like `unlessFailing`, but throws every error that `isExpectedFailure` does not accept. */
+/**
+ * Like `unlessFailing`, but stricter: returns null only for a FlockstepError that is not a bug, and
+ * rethrows all other errors.
+ */
 export const unlessExpectedFailure = <T>(call: () => T): T | null => {
   try {
     return call();

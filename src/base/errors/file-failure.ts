@@ -12,9 +12,9 @@ import { NO_SPACE_ERRNOS } from './errors.ts';
 export type RetryDecision = 'again' | 'give-up';
 
 /**
- * The fraction of the member TTL for which a failing step is retried. It is below the fraction at
- * which a silent master suspends itself (coordinator/members/register.ts), so that the master
- * reports the errno as the cause.
+ * The fraction of `--member-ttl` for which a failing step is retried. A master that cannot write
+ * its heartbeat eventually suspends itself (coordinator/members/register.ts). Retries end before
+ * that, so that the master reports the file error as the cause, rather than its own silence.
  */
 const RETRY_SHARE_OF_TTL = 0.8;
 

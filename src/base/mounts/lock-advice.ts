@@ -18,7 +18,7 @@ const PROBES: Readonly<Record<LockKind, { local: string; peer: string; all: RegE
   names: { local: 'create_once', peer: 'peer_create_once', all: /^(peer_)?create_once$/ },
 };
 
-/** Mounts on which flock and fcntl both work within a host, but not across hosts. */
+/** Diagnoses that mean that neither flock nor fcntl locks work across hosts. */
 const BOTH_LOCAL: readonly DiagnosisCode[] = [
   'nfs-nolock',
   'smb-nobrl',

@@ -70,8 +70,10 @@ const nfs: Reader = (mount) => {
 
 const smb: Reader = ({ options }) => {
   const version = mountOptionOf(options, 'vers') ?? '';
-  // An SMB lease is tied to one path. With deferred close, the client still holds it after the file
-  // gets a hard link, and briefly cannot open the new name.
+  // Whether new hard links may be briefly unusable. An SMB client caches a file under a lease (a
+  // caching grant from the server) that is tied to one path, and by default retains the lease for a
+  // while after closing the file. During that time, it cannot open the file under a new name.
+  // Either `nolease` or `closetimeo=0` avoids this.
   const keepsLeases =
     mountOptionOf(options, 'nolease') === null && mountOptionOf(options, 'closetimeo') !== '0';
   return [
@@ -156,8 +158,8 @@ const general: Reader = ({ options }) => [
 ];
 
 /**
- * Whether the file system type is FUSE-based. That alone only suggests that locks are host-local
- * (see `likelyOfMount`). The diagnosis `lock-kept-here`, which comes from a probe, confirms it.
+ * Whether the file system type is FUSE-based. FUSE locks are often local to one host, but the type
+ * alone does not prove that. Only a probe can confirm it, with the diagnosis `lock-kept-here`.
  */
 export const isFuse = (type: string): boolean => type === 'virtiofs' || /^fuse(\.|$)/.test(type);
 
@@ -209,8 +211,8 @@ export const DIAGNOSIS_OF_FAILURE: Readonly<Partial<Record<FailureKind, Diagnosi
 };
 
 /**
- * Truncating a detail to this length leaves room for the failure itself within the message size
- * limit.
+ * The maximum length of a diagnosis's `detail` when it is appended to a failure message. Messages
+ * have a size limit, and the failure itself must still fit.
  */
 const DETAIL_CHARACTERS_MAX = 80;
 
@@ -306,7 +308,10 @@ export const withLikelyCause = (text: string, facts: ReadonlyMap<number, HostFac
   return whole.length > TEXT_CHARACTERS_MAX ? text : whole;
 };
 
-/** A description of a host. Its names and its mount are only displayed, never compared. */
+/**
+ * A description of a master's host, used to explain failures. The host name, kernel and mount do
+ * not affect whether a proof passes.
+ */
 export interface HostFacts {
   readonly host: string;
   readonly kernel: string;

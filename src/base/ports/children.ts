@@ -13,11 +13,14 @@ export interface LocalFile {
   /** A path on this host. */
   readonly path: string;
   /**
-   * Set if the file crashed a fuzzer or an earlier build. It is then run again even if the coverage
-   * run succeeds.
+   * Set if the file is known to have crashed the target under a fuzzer or with an earlier build. It
+   * is then examined even if it does not crash while its coverage is measured.
    */
   readonly suspected?: Finding;
-  /** Set if the file is a stored crash. An inconclusive examination then leaves it `unexamined`. */
+  /**
+   * Set if the job has already recorded this file as a crash. If rerunning it is inconclusive, its
+   * `examination` is then reported as `unexamined`.
+   */
   readonly isStored?: true;
   /**
    * The environment variables recorded with the stored crash. The examination tries them first, and
@@ -71,8 +74,8 @@ export interface ChildrenPort {
   /** Creates {out}, and adds the settings that the executor needs to the worker's assignment. */
   equip(batch: string, worker: number, assignment: Assignment): Assignment;
   /**
-   * Measures the files in {out}. If `input` is given, it is measured first, with its content from
-   * before the execution.
+   * Measures the coverage of the files in {out}. If the executor's `input` is given, it is measured
+   * first, using its original content in case the executor has modified it.
    */
   collect(batch: string, input: LocalFile | null, isKnown: IsKnown): Promise<Batch | Unmeasured>;
   /** Measures copies of files from outside {out}. */

@@ -23,10 +23,10 @@ export type SharedPath = string;
  */
 export interface RegisterWriter {
   /**
-   * Writes one line (exactly `capacity` bytes, ending in a newline) into slot `sequence % 2`. If
-   * another client may read the file, also sets its length to `2 * capacity + sequence % 32`, so
-   * that the length changes with every write. Synchronous, and synced if the mount needs it. Throws
-   * a `storeError`.
+   * Writes one frame, as a line of exactly `capacity` bytes including the newline. Even sequence
+   * numbers overwrite the first line, and odd ones the second. If another client may read the file,
+   * also sets its length to `2 * capacity + sequence % 32`, so that the length changes with every
+   * write. Synchronous, and synced if the mount needs it. Throws a `storeError`.
    *
    * `inBurst` is a hint that writes are following each other quickly. The writer may then rewrite
    * more of the file than the one line, if that saves a request to the server. The resulting
@@ -98,11 +98,11 @@ export interface Prefetcher {
 export interface SharedDirectory {
   /**
    * Opens the file by name, reads it and closes it. Returns null if the name is absent (ENOENT) or
-   * the handle went stale (ESTALE). A client may cache a miss for 30 s, so call `listFresh` first
-   * unless the name is known to exist.
+   * the handle went stale (ESTALE). A client may cache "not found" for 30 s, so call `listFresh`
+   * first unless the name is known to exist.
    *
-   * Throws E_RECORD if the file is larger than `maxBytes` or not a regular file. May return `known`
-   * itself if the file still holds exactly those bytes.
+   * Throws E_RECORD if the file is larger than `maxBytes` or not a regular file. `known` is the
+   * result of an earlier read; if the content is unchanged, that same array may be returned.
    */
   readFresh(path: SharedPath, maxBytes: number, known?: Uint8Array | null): Uint8Array | null;
   /** Like `readFresh`, for `length` bytes from `offset`. Returns fewer only at the end of the file. */
@@ -129,7 +129,10 @@ export interface SharedDirectory {
    * negative answer costs several server requests.
    */
   existsNow?(path: SharedPath): boolean;
-  /** Null unless direct reads of other clients' registers are currently safe and worthwhile [P-340]. */
+  /**
+   * Returns a function that opens other clients' registers as `DirectFile`s, or null if bypassing
+   * the cache is currently unsafe or would not be faster [P-340].
+   */
   directOpener?(): OpenDirect | null;
   /** Creates the register file and keeps it open. Fails if the name exists. */
   createRegister(path: SharedPath, capacity: number): RegisterWriter;
@@ -140,8 +143,8 @@ export interface SharedDirectory {
    * file, calls link(2) (or creates with O_EXCL where links are unsupported), syncs the name, and
    * verifies by reading back. The file is durable on return unless `durable` is false.
    *
-   * 'created' means "created by this caller" only if the bytes contain something unique to the
-   * caller.
+   * Two callers that write identical bytes both get 'created'. To identify a single winner, include
+   * something unique to the caller in the bytes.
    *
    * Set `alone` if no other writer can use this name, for example because it is random. The file is
    * then created with O_EXCL and without a temporary file, so an early reader may find it half
@@ -150,9 +153,10 @@ export interface SharedDirectory {
    * Where links are unsupported, a file whose sync fails is removed. Set `staysIfWhole` to leave it
    * in place, if readers may already have acted on it.
    *
-   * Set `mayBeRetired` if a peer may rename the file's directory and then empty it. A client can
-   * still reach the renamed directory through its cache, so in that case the call fails with ENOENT
-   * even if the link succeeded.
+   * Set `mayBeRetired` if a peer may rename the parent directory in order to delete it (see
+   * `retire`). With a stale cache, this client could still create the file in the renamed
+   * directory, where no reader would find it. The option makes the call fail with ENOENT in that
+   * case.
    */
   createOnce(
     path: SharedPath,
@@ -175,9 +179,9 @@ export interface SharedDirectory {
   /** Durably creates a directory and its missing parents. The directory may already exist. */
   makeDirectory(path: SharedPath): Promise<void>;
   /**
-   * Like `makeDirectory`, with fewer syncs, for directories whose existence has no meaning by
-   * itself. A crash may lose such a directory until it contains a durable file, so a later run must
-   * create it again.
+   * Like `makeDirectory`, with fewer syncs. Use it for directories that only hold files, and not
+   * for marker directories, whose existence records a fact. A crash may lose such a directory until
+   * it contains a durable file, so a later run must create it again.
    */
   makeContainers(paths: readonly SharedPath[]): Promise<void>;
   /**

@@ -3,8 +3,8 @@
  * commands use. The returned paths are valid only on this host and are never stored.
  *
  * A share is the part of the inputs that one master scans. A stage is an attempt's private
- * directory. Declared paths are those given with `--makes`. An item has `from` if its input
- * consists of the results of upstream jobs (`--from`).
+ * directory. Declared paths are those given with `--makes`. In a pipeline step, an item's `from`
+ * field lists the results of upstream jobs (`--from`) that make up its input.
  */
 import type { SizeAndTime, ItemInput } from '../records/items/item-input.ts';
 import type { ComparedPath, Lease, MadePath, Parameters } from '../records/items/item.ts';
@@ -52,7 +52,10 @@ export interface FoundInput {
   readonly stored?: true;
   /** The input is from a fuzzer's queue, so it is run once per content, whatever its name. */
   readonly oncePerContent?: true;
-  /** The values that make up the item. "#" is its position among the inputs, from 1. */
+  /**
+   * The values that make up the item. The parameter named "#" holds the item's position among the
+   * inputs, counted from 1.
+   */
   readonly parameters?: Parameters;
   /** The position in this run's list, if it differs from "#". Items start in this order. */
   readonly position?: number;
@@ -68,8 +71,9 @@ export type ScanEntry =
       readonly kind: 'refused';
       readonly name: string;
       /**
-       * Determines which share the file belongs to. Set only for a file in an input directory, and
-       * only if `ScanShare.only` is set.
+       * The file's identity (see `FoundInput.origin`), which determines whose share it belongs to.
+       * Set only for a file in an input directory, and only in a scan that uses the filter
+       * `ScanShare.only`.
        */
       readonly origin?: string;
       readonly reason: 'unreadable' | 'too-large' | 'not-a-file';
@@ -77,7 +81,8 @@ export type ScanEntry =
     };
 
 /**
- * How many inputs a run samples in order to report the paths that change detection does not cover.
+ * The number of inputs in a sample. To report which paths in the command are not checked for
+ * changes, a run inspects only this many of its first inputs.
  */
 export const SAMPLED_INPUTS = 1000;
 
@@ -85,7 +90,7 @@ export const SAMPLED_INPUTS = 1000;
 export interface SelectedList {
   readonly selection: number;
   readonly count: number;
-  /** See runner/ledger/rules/key-checksum.ts. */
+  /** An order-independent checksum of the items' keys (runner/ledger/rules/key-checksum.ts). */
   readonly checksum: string;
 }
 
@@ -94,8 +99,10 @@ export interface ScanShare extends Share {
   /** Filters the listed inputs by name. Only those that pass are read. */
   readonly only?: (name: string, origin?: string) => boolean;
   /**
-   * Called for every listed name, whichever share it belongs to, in an order that depends only on
-   * the names. Called a second time for a name in this share if its file has disappeared.
+   * Reports each name in the listing, so that the masters can compare digests of what they listed.
+   * It is called for the names of all shares, in a deterministic order. If a file in this share
+   * disappears before it is read, its name is reported a second time, which makes the digests
+   * differ.
    */
   readonly listed?: (name: string) => void;
   /** The items that the job already has. New items get positions after them. Default: none. */
@@ -104,15 +111,15 @@ export interface ScanShare extends Share {
     readonly has: (name: string, origin?: string) => boolean;
   };
   /**
-   * Adds the inputs yielded so far to the job. A slow scan calls this so that work can start.
-   * Inputs that are already finished are deferred until the scan ends, unless 'all' is passed. A
-   * scan passes 'all' before it waits for more inputs.
+   * Adds the inputs yielded so far to the job. A slow scan calls this so that work can start before
+   * it ends. By default, inputs whose items are already finished are held back until the end of the
+   * scan. Pass 'all' to include them, as a scan does before it waits for more inputs to arrive.
    */
   readonly flush?: (what?: 'all') => Promise<void>;
   /**
    * Call this after scanning a whole list. Adds the remaining inputs to the job, and returns a
-   * summary that a later run can pass to `reselect`. Returns null if the list is too short to
-   * benefit, or must be scanned again in any case.
+   * summary that a later run can pass to `reselect` instead of scanning the list again. Returns
+   * null if the list is too short to benefit, or if the scan was aborted or rejected any input.
    */
   readonly finishList?: () => Promise<SelectedList | null>;
   /**
@@ -137,7 +144,10 @@ export interface OpenedItem {
   readonly stored?: boolean;
   /** See FoundInput.origin. */
   readonly origin?: string;
-  /** See FoundInput. With these, an unchanged file is not read again. */
+  /**
+   * The file's size, modification time and inode when it was scanned (see `FoundInput`). If they
+   * still match, the file is not read again to verify its content.
+   */
   readonly bytes?: number;
   readonly modifiedNs?: string | undefined;
   readonly inode?: string | undefined;
@@ -201,9 +211,9 @@ export type LaidOut =
        */
       readonly files?: readonly string[];
       /**
-       * The `--makes` paths of upstream items that have since been edited. This item's identity
-       * covers only their recorded state, so they are checked for changes like paths on its command
-       * line.
+       * The `--makes` outputs of upstream items that were edited after their commands ran. This
+       * item's key reflects only the unedited outputs, so these paths must be checked for changes
+       * separately, like paths on its command line.
        */
       readonly edited?: readonly string[];
       /** The path for each name of `--with`. */
@@ -223,7 +233,10 @@ export type LaidOut =
 export interface StepSource {
   /** True if the items have `from`. */
   readonly hasResults: boolean;
-  /** Binds the source to a job. If `epoch` is null, it neither waits nor writes. */
+  /**
+   * Binds the source to the job whose inputs it supplies. If `epoch` is null, the returned step
+   * writes nothing and does not wait for upstream jobs.
+   */
   enter(job: EnteredJob | null, epoch: string | null): EnteredStep;
   /** Call this after the scan of a dry run. */
   previewed(): Promise<StepPreview>;
@@ -251,7 +264,10 @@ export interface EnteredStep {
     share: ScanShare,
     own: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry>;
-  /** Includes the shared `--with` inputs in the input's key. */
+  /**
+   * Returns the input with a key that also depends on the shared `--with` inputs, so that a change
+   * to them makes it a new item.
+   */
   withKey(input: FoundInput): Promise<FoundInput>;
   layOut(
     item: string,
@@ -312,16 +328,21 @@ export type ConflictOf = (declared: {
 >;
 
 /**
- * Checks a declared path, and returns null if it is as the attempt left it. If no fingerprint
- * (`stamp`) was recorded, the path need only exist, and must not be newer than both `since.ms` and
- * the file `since.path`.
+ * Checks whether a declared path is still as its attempt left it, and returns null if so. Normally,
+ * the path is compared with its recorded state (`made.file` or `made.directory`). If none was
+ * recorded, an existing path counts as changed only if it is newer than both the time `since.ms`
+ * and the file `since.path`.
  */
 export type CheckDeclaredPath = (
   made: Omit<MadePath, 'template'>,
   since?: { readonly ms: number; readonly path: string },
 ) => Promise<'missing' | 'changed' | null>;
 
-/** A path's role, if the command line alone determines it, or else the kind of file found there. */
+/**
+ * Classifies a path on the command line. If the command line alone shows what the path is for, this
+ * is that role, such as 'input' or 'program'. Otherwise it is what exists at the path, such as
+ * 'file', 'directory' or 'absent'.
+ */
 export type PathKind =
   | 'input'
   | 'program'
@@ -344,13 +365,17 @@ export type PathKind =
 /** A word of the command line that may be a path. */
 export interface FoundPath {
   readonly name: string;
-  /** The column or the position in the command. Absent if every item has this word. */
+  /**
+   * Where the word comes from: the name of a column, or a position in the command. Absent if the
+   * word is the same for every item.
+   */
   readonly place?: string;
   /** Null if the word neither names a file nor looks like a path. */
   readonly kind: PathKind | null;
   /**
-   * Related files that the command line does not name. For a directory, these are the files in it
-   * whose names suggest output. For a missing path, they are the files whose names start with it.
+   * Related files that the command line does not name. If the word is a directory, these are the
+   * files in it whose names look like output. If the word does not exist as a path, they are the
+   * files whose names start with it, such as `out.txt` for `out`.
    */
   readonly similar?: readonly string[];
 }
@@ -392,7 +417,7 @@ export interface OutputChanges {
 /** The information that is available about an item without opening its input. */
 export type ListedItem = Pick<FoundInput, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
-/** A `ListedItem` whose `path` is the most likely value of `{}`. */
+/** A `ListedItem` with a prediction, in `path`, of what `{}` will expand to. */
 export type ListedValues = ListedItem & { readonly path: string };
 
 /** The files that have appeared in the input directories during a run. */
@@ -401,7 +426,8 @@ export interface AppearedFiles {
   readonly first: string;
   readonly count: number;
   /**
-   * A `--makes` value that would declare the `first` file, if its name is derived from an input's.
+   * A `--makes` value to suggest to the user, which would declare the file `first` as output. Null
+   * unless that file's name is derived from the name of an input.
    */
   readonly declaration: string | null;
 }
@@ -416,14 +442,15 @@ export interface InputPort {
   /** Called before the first `scan` and `open`. */
   enterJob?(job: EnteredJob): void;
   /**
-   * Yields the inputs in this master's share. The files of a directory are divided among the ranks
-   * by the digests of their origins (base/records/items/input-share.ts). Rank 0 reads a list file
-   * or standard input, and copies any files that other masters might not see into the coordination
-   * directory. Of the files in a list, only large ones are divided among the ranks. Hidden names
-   * and flockstep's own files are skipped.
+   * Yields the inputs in this master's share. Hidden names and flockstep's own files are skipped.
    *
-   * A watched directory is scanned repeatedly until `signal` is aborted. Each pass rereads `rank`
-   * and `size`, and ends with a 'pause'.
+   * The files of a directory are divided among the ranks by a hash of `FoundInput.origin`
+   * (base/records/items/input-share.ts). A list of files, whether in a file or on standard input,
+   * is handled by rank 0, except that large files in it are divided among the ranks. Rank 0 copies
+   * any files that other masters might not see into the coordination directory.
+   *
+   * A watched directory is scanned repeatedly until `signal` is aborted. Each pass uses the current
+   * `share.rank` and `share.size`, and ends with a 'pause' entry.
    */
   scan(share: ScanShare): AsyncIterable<ScanEntry>;
   /**
@@ -464,9 +491,9 @@ export interface InputPort {
     control?: AttemptControl,
   ): Promise<PreparedPaths | null>;
   /**
-   * An attempt saves a copy of any user's file at a declared path. This method handles the copies
-   * that killed attempts left behind, and either retains or discards each. Call it only while no
-   * command is running.
+   * Cleans up after killed attempts. Before its command starts, an attempt backs up any of the
+   * user's own files that are at a declared path. This method decides whether to retain or discard
+   * each backup that was left behind. Call it only while no command is running.
    */
   settleSaved?(warn: AttemptControl['warn']): Promise<void>;
   /** Predicts the values of the placeholders, without accessing any file. */
@@ -508,8 +535,9 @@ export interface Neighbour {
 
 export interface PathsNow {
   /**
-   * Returns the recorded paths that have changed. A file that was added to a compared directory is
-   * also returned, as if it had been recorded as absent.
+   * Returns those of the recorded paths that have changed. If one of them is a directory that has
+   * gained a file, the result also includes an entry for that file, with the recorded state
+   * "absent".
    */
   readonly differing: (paths: readonly ComparedPath[]) => Promise<ComparedPath[]>;
   /** Whether a command has read this path, and `differing` has found that it no longer exists. */
@@ -532,8 +560,9 @@ export interface DependenciesPort {
    */
   beginCommand(): Promise<() => Promise<Program[]>>;
   /**
-   * Await this before the command starts, which also allows tiered storage to recall the files.
-   * Returns null if the worker tracks file accesses itself.
+   * Starts tracking the files that an attempt's command refers to. Await this before the command
+   * starts, which also gives tiered storage time to bring archived files back online. Returns null
+   * if the worker tracks file accesses itself.
    */
   beginFiles(
     item: Lease & { readonly id: string; readonly path: string },

@@ -8,9 +8,9 @@
  * a crash, every line whose append resolved is read back; other lines may be complete, partial or
  * missing. After a failed append, the journal refuses further appends until it is reopened.
  *
- * After `open` and before the first append, call `replace` with the lines to retain. Until then, an
- * earlier generation's unsynced lines are neither durable nor discarded, and its stalled writer may
- * still add to them.
+ * After `open` and before the first append, call `replace` with the lines to retain. This makes the
+ * contents definite. Otherwise, lines that the previous writer never synced could still be lost,
+ * and that writer could still append more if it was only stalled.
  */
 export interface JournalContents {
   /** The lines in order, without newlines. Includes a truncated last line. */

@@ -2,15 +2,16 @@
  * Exclusive locks on regular files in the shared directory. Every call is asynchronous, so that an
  * implementation can run it in another process, where a hang cannot block the master.
  *
- * Every type of lock is owned by its descriptor. A `names` lock is not released if its holder dies,
- * so callers must not wait for one indefinitely.
+ * Whatever its type, a lock belongs to the descriptor that acquired it, and not to the whole
+ * process. With `--lock names`, a lock is not released if its holder dies, so callers must not wait
+ * for one indefinitely.
  */
 import type { SharedPath } from './directory.ts';
 import type { LockKind } from '../records/lock-kinds.ts';
 
 export type LockOutcome =
   | { readonly kind: 'acquired' }
-  /** EAGAIN or EACCES, and nothing else. */
+  /** Another descriptor holds the lock. Only the errnos EAGAIN and EACCES count as contention. */
   | { readonly kind: 'contended' }
   /**
    * Any other errno. `text` gives the errno and its usual cause. Implementations report
@@ -66,7 +67,10 @@ export interface LockPort {
    * methods default to flock.
    */
   readonly kinds?: readonly LockKind[];
-  /** Opens a lock file by path. The ledger uses this for its short locks. */
+  /**
+   * Opens a lock file by path. The ledger uses this for the locks that it holds briefly while
+   * writing.
+   */
   open(path: SharedPath, options: OpenLockOptions): Promise<LockDescriptor>;
   /** Opens a directory by path, without following a symbolic link in the last component. */
   anchor(path: SharedPath, kind?: LockKind): Promise<DirectoryAnchor>;

@@ -44,8 +44,8 @@ export interface ControlPorts {
   readonly roots: readonly RootObserver[];
   readonly log: Log;
   /**
-   * Called as soon as the members of the view have agreed on which file system client each of them
-   * uses.
+   * Receives the number of members that share this master's file system client, and the number that
+   * do not. Called in each view, as soon as the members have exchanged their client identities.
    */
   readonly reach?: (reach: Reach) => void;
   /** Ends helper processes that were started in advance and not used. The result is awaited. */

@@ -55,7 +55,10 @@ export interface TreeEntry {
   readonly name: string;
   /** 'closed' is a directory that cannot be listed. */
   readonly kind: 'file' | 'link' | 'other' | 'closed';
-  /** The exact name, if `name` has escapes. */
+  /**
+   * The raw bytes of a name that is not valid UTF-8. `name` then shows those bytes as escape
+   * sequences.
+   */
   readonly nameBytes?: Buffer;
   /** Why a directory cannot be listed. */
   readonly errno?: string;
@@ -117,9 +120,10 @@ export interface OutputFiles {
   /** Creates an empty file unless the name exists. Syncs nothing. */
   touch(path: string): Promise<void>;
   /**
-   * Protects the stored file `path` from an age-based purge when a command has produced the same
-   * content again, in `source`. Copies the timestamp of `source` to `path`, unless its attributes
-   * (`stored`) are already recent.
+   * Refreshes the timestamp of the stored file `path`, so that a scratch file system does not purge
+   * it as old. Called when a command has produced the same content again, in the file `source`,
+   * whose timestamp is copied. `stored` holds the current attributes of `path`; if they are already
+   * recent, nothing is changed.
    */
   renewTime?(path: string, stored: Attributes, source: FilePath): Promise<void>;
   /**

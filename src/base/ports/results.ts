@@ -41,7 +41,10 @@ export type Inventory =
       /** The files that can be stored with the failure. */
       kept?: OutputFile[];
       directories?: OutputDirectory[];
-      /** A limit is exceeded, which another attempt would exceed too. */
+      /**
+       * True if the output was refused for exceeding a limit, so a retry would fail in the same
+       * way.
+       */
       isOverLimit?: boolean;
     };
 
@@ -95,7 +98,7 @@ export interface ResultPort {
   /**
    * Stores the staged files durably in `files/`, before the commit. Also writes and syncs the
    * result record, unless `isHeld` is true, meaning that the ledger will hold it inline. `value` is
-   * as in `publish`.
+   * the parsed form of `record`, if the caller already has it.
    */
   seal(
     item: string,
@@ -139,13 +142,14 @@ export interface ResultPort {
    */
   supersede?(item: string, token: number): Promise<void>;
   /**
-   * Whether an item may have a line in a result table, which `supersede` cannot withdraw.
-   * `wasGrantedBefore` means that the item may have finished under an earlier lease in this job.
+   * Whether an earlier result of an item may exist as a line in a result table. Unlike an
+   * individual record, such a line cannot be withdrawn by `supersede`. Pass `wasGrantedBefore` if
+   * the item was leased before in this job, and so may already have finished once.
    */
   mayHaveTableLine?(wasGrantedBefore: boolean): Promise<boolean>;
   /**
-   * The files listed in a sealed or published result, so that they can still become new items after
-   * an interrupted commit is replayed.
+   * The files listed in a sealed or published result. With `--feedback`, output files become new
+   * items, so a master that completes an interrupted commit needs this list.
    */
   resultFiles(item: string, token: number, recordSha256: string): Promise<OutputFile[] | null>;
   /** Durably links each file into its directory. Skips files that have been removed. */

@@ -2,8 +2,8 @@
 import type { ItemState } from '../records/items/item.ts';
 
 /**
- * Describes a result whose record or files are missing. It is `freed` if `gc --files` removed the
- * files.
+ * Describes a result that is no longer intact: its record or files are missing, or its `--makes`
+ * output has changed. The state is `freed` if `gc --files` removed the files, and otherwise `lost`.
  */
 export interface Loss {
   readonly state: 'lost' | 'freed';
@@ -36,9 +36,10 @@ export interface FinishedItems {
 export interface StorePort {
   findLosses(epoch: string, items: FinishedItems): Promise<LostAttempts>;
   /**
-   * The root master calls this before any master in its view publishes a result. `removal` is the
-   * ID of a `gc` run that has announced in the request log that it is removing results. After this
-   * call, that `gc` can remove no more.
+   * Stops a concurrent `gc` from removing results while the masters publish new ones. The root
+   * master calls this before any master in its view publishes. `removal` is the ID of the `gc` run,
+   * if any, that has announced a removal in the job's requests. After this call, that run cannot
+   * remove any more results.
    */
   beginView(removal: string | undefined): Promise<void>;
 }

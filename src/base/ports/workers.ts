@@ -108,9 +108,9 @@ export interface CommandResult {
   /** The command left processes running that outlasted the grace period and were killed. */
   readonly leftoversKilled?: true;
   /**
-   * The command's time allowance (`permitRunning`) expired while it was in a system call or had a
-   * file open for writing. The write may still reach the server, even though the command never
-   * resumed.
+   * The command was suspended (see `WorkerPool.permitRunning`) while it was in a system call or had
+   * a file open for writing. A pending write may still reach the file server later, even though the
+   * command never resumed.
    */
   readonly mayWriteLate?: true;
   /** The command died of SIGKILL at the same time as the kernel's OOM killer killed a process. */
@@ -160,7 +160,10 @@ export interface WorkerEvents {
   died(reason: string, cause?: FlockstepError): void;
   /** Adds an input as an item, once per content. Rejects if the job ends first. */
   bring?(input: SubmittedInput): Promise<SubmitInputOutcome>;
-  /** Adds the calls of a `Cluster.map` as items. Used by pools that implement `wants`. */
+  /**
+   * Adds the function calls of a `Cluster.map` as items, and returns an object from which to read
+   * their outcomes. Used by pools that select their items with `WorkerPool.wants`.
+   */
   follow?(calls: readonly MapCall[]): Promise<FollowedMap>;
 }
 
@@ -184,8 +187,8 @@ export interface ShutdownOutcome {
 }
 
 /**
- * Enforces a delay between command starts. Leases take turns, and only the lease that holds the
- * turn may start its command.
+ * Enforces a delay between command starts. Before an item's command starts, its lease must take the
+ * turn, which only one lease can hold at a time. The delay begins when that turn ends.
  */
 export interface StartTurns {
   /** How long to wait before checking again, or 0 if `take` may succeed now. */
@@ -209,7 +212,10 @@ export interface WorkerPool {
   readonly startsOnDemand?: boolean;
   /** If present, the master must acquire a turn before each `assign`. */
   readonly turns?: StartTurns | undefined;
-  /** Disables prefetching, because a worker that is ready now may never ask for another item. */
+  /**
+   * If set, the master claims no items in advance for this pool, because a worker that is ready now
+   * may never ask for another item.
+   */
   readonly takesNoneAhead?: boolean;
   /**
    * If set, `assign` may be called for a busy worker, provided that it has reported ready at least
@@ -253,16 +259,18 @@ export interface WorkerPool {
    */
   kill?(lease: Pick<Assignment, 'item' | 'token'>): void;
   /**
-   * Allows commands to run for another `forMs`. When that time expires, the pool itself suspends
-   * them until the next call. If suspended commands must be killed, they are not resumed first.
-   * There is no limit before the first call, which may precede `start`.
+   * Allows commands to run for another `forMs`. The master renews this permission regularly. If it
+   * expires, for example because the master has stalled, the pool suspends the commands until the
+   * next call. If suspended commands must be killed, they are not resumed first. There is no limit
+   * before the first call, which may precede `start`.
    */
   permitRunning?(forMs: number): void;
   /** With `queuesAssignments`: returns each assignment that has not started as `released`. */
   releaseQueued?(): void;
   /**
-   * Takes every worker through READY -> STOP -> matching ACK within `graceMs` (0 means one poll).
-   * The worker host has exited when this resolves.
+   * Stops the workers: waits for each to be READY, sends it STOP, and waits for the matching ACK.
+   * All of this is limited to `graceMs`; with 0, the workers are polled only once. The worker host
+   * has exited when this resolves.
    */
   shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome>;
 }

@@ -108,8 +108,9 @@ export const missingCapabilityReason = (capabilities: readonly string[]): string
 type RecordFault = 'absent' | 'empty' | 'missing-capability' | 'unknown-version' | 'damaged';
 
 /**
- * Classifies a rejection reason, which also travels as text in the `details` of an E_RECORD error.
- * Build reasons from the constants above, because any other wording counts as damage.
+ * Classifies the reason why a record was rejected. Reasons are passed around as text, for example
+ * in the `details` of an E_RECORD error. Build them from the constants above, because any other
+ * wording is classified as 'damaged'.
  */
 export const decodeRecordFault = (reason: string): RecordFault => {
   if (reason === ABSENT) return 'absent';

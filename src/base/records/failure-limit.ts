@@ -12,7 +12,9 @@ type Ended = Pick<LedgerCounts, 'done' | 'failed' | 'failedBefore'>;
 export class FailureLimit {
   private readonly limit: MaxFailures;
   /**
-   * The numbers of items that finished before this run. They decrease when those items are rerun.
+   * The baseline that is subtracted from the job's counts, so that only this run's items count: the
+   * numbers of items that were already done or failed. It is lowered when such items become pending
+   * again for a rerun.
    */
   private before: Ended | null = null;
 
@@ -32,8 +34,8 @@ export class FailureLimit {
   /** Returns why the job must stop, or null. */
   check({ done, failedBefore = 0, ...counts }: Ended): string | null {
     const { limit } = this;
-    // Items that failed in earlier runs are added back to `failed` as their inputs are listed.
-    // Exclude them.
+    // `counts.failed` also grows when this run's input scan finds an item that failed in an earlier
+    // run. Those are not new failures, so subtract them.
     const failed = counts.failed - failedBefore;
     this.before = {
       done: Math.min(done, this.before?.done ?? done),

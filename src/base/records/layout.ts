@@ -8,7 +8,8 @@ type SharedPath = string;
 export const layout = {
   marker: 'flockstep.json',
   /**
-   * Each format capability that the job requires is marked by an empty directory with this prefix.
+   * The job has an empty directory with this prefix for each optional format extension (capability)
+   * that a release must support in order to read it.
    */
   requiresPrefix: 'requires.',
   rosters: 'roster',
@@ -31,30 +32,37 @@ export const layout = {
   payloads: 'payloads',
   /**
    * Data that is too large for a register. `root` is the incarnation of the master that writes the
-   * file, so the name is never reused after that master is evicted.
+   * file, usually the root master. It prevents the name from being reused after that master is
+   * evicted.
    */
   payload: (root: string, digest: string): SharedPath => `payloads/${root}.${digest}.json`,
   /**
-   * See runner/steering/log.ts. Requests are stored outside `epochs/`, because a stop also applies
-   * to masters that have no epoch yet.
+   * The log of user requests, such as `stop` and `pause` (runner/steering/log.ts). It is outside
+   * `epochs/`, because a stop also applies to masters that have no epoch yet.
    */
   requests: 'requests',
   request: (position: number): SharedPath => `requests/${position}.json`,
-  /** See jobs/batch/submission.ts. */
+  /** The stored state of each `flockstep submit` (jobs/batch/submission.ts). */
   submissions: 'submissions',
   submission: (number: number): SharedPath => `submissions/${number}`,
   /** An empty directory that keeps the number of a removed submission from being used again. */
   retiredSubmission: (number: number): SharedPath => `submissions/${number}.retired`,
-  /** See library/api/status/command-line.ts. `directory` belongs to an epoch or a submission. */
+  /**
+   * The job's command line, for display (library/api/status/command-line.ts). `directory` is the
+   * directory of an epoch or of a submission.
+   */
   commandLine: (directory: SharedPath): SharedPath => `${directory}/command-line.json`,
-  /** See jobs/batch/later-steps.ts. */
+  /**
+   * Holds a file for each submitted pipeline step that reads this job's results
+   * (jobs/batch/later-steps.ts).
+   */
   laterSteps: 'submissions/later',
-  /** See schemas/mpi-ranks.json. */
+  /** What the ranks under one `flockstep.mpi` master are doing (schemas/mpi-ranks.json). */
   mpiRanks: (master: number): SharedPath => `mpi/${master}.json`,
   /** Temporary files that have not yet been linked to their final names. */
   temporary: 'tmp',
   epochs: 'epochs',
-  /** Retired epochs, until they are removed. */
+  /** Epochs that `gc --retire` has moved out of `epochs/`, until they are deleted. */
   retired: 'retired',
   retiredEpoch: (epoch: string): SharedPath => `retired/${epoch}`,
   /** The state root: the directory that holds all the state of one epoch. */
@@ -76,12 +84,22 @@ export const layout = {
   /** Marks a rerun that `--only` restricts. */
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
-  /** See runner/changes/rerun-decisions.ts. */
+  /**
+   * An empty marker directory, created before any attempt records its own programs or paths.
+   * Without it, a run need not check individual attempts for changed dependencies
+   * (runner/changes/rerun-decisions.ts).
+   */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
-  /** See runner/changes/limit-marks.ts. */
+  /**
+   * An empty marker directory whose name records a run's `--accept-exit`, time and memory limits
+   * (runner/changes/limit-marks.ts).
+   */
   limitsMark: (epoch: string, name: string): SharedPath => `epochs/${epoch}/rounds/limits.${name}`,
-  /** See runner/ledger/selection/published-names.ts. */
+  /**
+   * Markers that record when a program added an input whose content the job already had
+   * (runner/ledger/selection/published-names.ts).
+   */
   republished: (epoch: string): SharedPath => `epochs/${epoch}/republished`,
   /**
    * Holds an empty marker directory for each selection, and a second marker once all its inputs are
@@ -96,7 +114,10 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}.refused`,
   /** The positions of the inputs in the last selections. */
   orders: (epoch: string): SharedPath => `epochs/${epoch}/orders`,
-  /** See host/inputs/stored-lists.ts. */
+  /**
+   * Records the lists and tables from which the inputs were read, so that edits to them can be
+   * detected (host/inputs/stored-lists.ts).
+   */
   inputLists: (epoch: string): SharedPath => `epochs/${epoch}/input-lists.json`,
   lastList: (epoch: string): SharedPath => `epochs/${epoch}/last-list.json`,
   /** The list of items of each `add`. */
@@ -104,7 +125,7 @@ export const layout = {
   addition: (epoch: string, digest: string): SharedPath =>
     `epochs/${epoch}/additions/${digest}.json`,
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
-  /** See jobs/store/content-index.ts. */
+  /** An index of the stored files that each result refers to (jobs/store/content-index.ts). */
   contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /**
@@ -114,16 +135,22 @@ export const layout = {
   reusedVersions: (epoch: string): SharedPath => `epochs/${epoch}/reused`,
   reusedVersion: (epoch: string, version: string): SharedPath =>
     `epochs/${epoch}/reused/${version}`,
-  /** See host/inputs/paths/output-records.ts. */
+  /**
+   * The list of files that the job wrote at one `--makes` path
+   * (host/inputs/paths/output-records.ts).
+   */
   declaredOutput: (epoch: string, key: string): SharedPath =>
     `epochs/${epoch}/made/${key.slice(0, 2)}/${key}.json`,
   savedPaths: (epoch: string): SharedPath => `epochs/${epoch}/made/saved`,
-  /** See jobs/reader/step-record.ts. */
+  /** The records that list a pipeline step's upstream jobs (jobs/reader/step-record.ts). */
   steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,
   sharedVersions: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/steps/${selection}/with`,
-  /** See jobs/reader/corrected-values.ts. */
+  /**
+   * Updated column values for done items that were not rerun, because only unused columns changed
+   * (jobs/reader/corrected-values.ts).
+   */
   correctedValues: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/steps/${selection}/corrected`,
   sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
@@ -147,7 +174,10 @@ export const layout = {
    * generations restart at 0 in each view.
    */
   evidence: (epoch: string, name: string): SharedPath => `epochs/${epoch}/evidence/${name}`,
-  /** Each file here has the same name as the evidence record of the proof that it describes. */
+  /**
+   * How long each client took to see the writes of a lock proof. There is one file per proof, with
+   * the same name as its evidence record.
+   */
   proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
@@ -155,7 +185,7 @@ export const layout = {
   /** A segment: a directory of consecutive ledger transactions. Its name is never reused. */
   segment: (epoch: string, shard: number, segment: string): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/${segment}`,
-  /** A retired segment, until it is removed. */
+  /** The name to which a segment is moved once a snapshot has replaced it, until it is deleted. */
   retiredSegment: (epoch: string, shard: number, segment: string): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/retired-${segment}`,
   transaction: (
@@ -216,11 +246,14 @@ export const layout = {
   /** A stored input that keeps its file name, in a directory of its own. */
   namedInput: (epoch: string, id: string, name: { digest: string; leaf: string }): SharedPath =>
     `epochs/${epoch}/inputs/${id.slice(0, 2)}/${id}-${name.digest}/${name.leaf}`,
-  /** See coordinator/group/state-file.ts. */
+  /**
+   * What each group member's program is doing, for `status`, `top` and `why`
+   * (coordinator/group/state-file.ts).
+   */
   memberStates: (epoch: string): SharedPath => `epochs/${epoch}/members`,
   memberState: (epoch: string, id: string, number: number): SharedPath =>
     `epochs/${epoch}/members/${id}.${number}.json`,
-  /** See coordinator/group/iterate/records.ts. */
+  /** The states stored by `iterate` (coordinator/group/iterate/records.ts). */
   iterations: (epoch: string): SharedPath => `epochs/${epoch}/iterations`,
   iteration: (epoch: string, key: string, number: number): SharedPath =>
     `epochs/${epoch}/iterations/${key}.${number}.json`,

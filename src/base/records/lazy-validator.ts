@@ -11,8 +11,8 @@ interface Validator {
 }
 
 /**
- * `code` is the source of a CommonJS module that exports the validator. In a bundle that uses the
- * code cache, it is already a function.
+ * `code` is the source of a CommonJS module that exports the validator. In the bundled build that
+ * uses V8's code cache, it is that module's body as a function, which needs no compiling here.
  */
 export const lazyValidator = (code: string | ((module: object) => void)): (() => Validator) => {
   const module: { exports?: Validator } = {};

@@ -28,8 +28,9 @@ export const MASTERS_MAX = 1024;
  */
 export const MASTERS_INLINE_MAX = 16;
 /**
- * The maximum number of ranks that the root master lists in its register, so that the register fits
- * in one page for any number of members.
+ * The root master publishes lists of ranks in its register, such as the masters that are making
+ * calls. Each list is truncated to this length, so that the register fits in one page for any
+ * number of members.
  */
 export const RANKS_NAMED_MAX = 64;
 /**
@@ -41,11 +42,16 @@ export const LOCK_HOLDERS_MAX = 64;
 export const SHARDS_MAX = 64;
 
 /**
- * The size of one register line, sufficient for any number of shards. The fixed part of a frame is
- * under 1.6 KiB, and each shard position takes at most 17 bytes. The root master's frame also holds
- * its current decision and the previous one, which some master may not have read yet. Each decision
- * has one entry per master (under 130 bytes without error messages). Larger decisions go into
- * payload files, so the size is bounded for any number of masters.
+ * The size of one register line, which must hold the largest possible frame:
+ *
+ * - The fixed part takes under 1.6 KiB.
+ * - The log position of each shard takes at most 17 bytes.
+ * - The root master adds its decisions on the current and previous proof phases, because some
+ *   master may not have read the previous one yet. A decision has one entry per master (under 130
+ *   bytes without error messages).
+ *
+ * Larger decisions go into separate payload files, so the size is bounded for any number of
+ * masters.
  */
 export const registerCapacityBytes = (masters: number, callRoomBytes = 0): number => {
   const inlined = Math.min(masters, MASTERS_INLINE_MAX);
@@ -54,9 +60,9 @@ export const registerCapacityBytes = (masters: number, callRoomBytes = 0): numbe
 };
 
 /**
- * Extra register space for RPC messages, if the master's program makes or answers calls. It holds a
- * small call (below 900 bytes) for each of a session's 16 slots, so that such calls need no
- * separate files.
+ * Extra register space for RPC messages, if the master's program makes or answers calls. A caller
+ * can have 16 calls to one callee in flight. This space holds that many small calls (below 900
+ * bytes each), so that they need no separate files.
  */
 export const CALL_ROOM_BYTES = 14 * 1024;
 
@@ -81,8 +87,8 @@ export const SNAPSHOT_BYTES_MAX = 1024 * 1024 * 1024;
 /** By default, a shard writes at least this many transactions between snapshots. */
 export const SNAPSHOT_EVERY_DEFAULT = 1024;
 /**
- * After this many snapshot intervals, a snapshot is written regardless of its cost. This bounds the
- * length of the log.
+ * A shard may postpone a snapshot that would be expensive to write, but only up to this multiple of
+ * the usual interval. This bounds the length of its transaction log.
  */
 export const SNAPSHOT_EVERY_FACTOR_MAX = 16;
 
@@ -112,13 +118,16 @@ export const PROBE_TIMEOUT_MS_DEFAULT = 5_000;
 
 /** The size limit for a copied input, or for an output file that becomes a new item. */
 export const ITEM_BYTES_MAX_DEFAULT = 256 * 1024 * 1024;
-/** A larger input is identified by its size and time, unless its digest is needed. */
+/**
+ * An input larger than this is not hashed unless its digest is needed. It is identified by its size
+ * and mtime instead.
+ */
 export const HASHED_BYTES_MAX = 256 * 1024 * 1024;
 /** Files and directories that one execution may leave in {out}. */
 export const OUTPUT_FILES_MAX_DEFAULT = 100_000;
 /**
- * The highest limit that a user may set, because one result record lists all the files
- * (RESULT_BYTES_MAX).
+ * The most files in {out} that a user can allow. A single result record lists all of them, and must
+ * fit in RESULT_BYTES_MAX.
  */
 export const OUTPUT_FILES_MAX = 1_000_000;
 /**

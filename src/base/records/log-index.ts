@@ -22,7 +22,10 @@ export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
   readonly bytes: number;
 }
 
-/** Describes lines that were written at the offset `from`. Null if they need no index. */
+/**
+ * Builds the index line for log lines that were written at the offset `from`. Returns null if the
+ * log is still small enough to scan, and none of the lines has `leftoversKilled` set.
+ */
 export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogIndex | null => {
   const items = new Map<
     string,
@@ -34,7 +37,8 @@ export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogI
     items.set(item, entry);
     if (name !== null) entry.name = name;
     if (leftoversKilled) entry.leftoversKilled = token;
-    // A line that follows the item's previous line extends its range.
+    // `at` holds pairs of start and end offsets. If this line directly follows the item's previous
+    // line, extend the last pair instead of starting a new one.
     if (entry.at.at(-1) === offset) entry.at.pop();
     else entry.at.push(offset);
     offset += bytes;
@@ -45,7 +49,7 @@ export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogI
   return { schema: 'flockstep-log-index-v1', from, to, items: [...items.values()] };
 };
 
-/** Whole lines of a log, up to the offset `to`. */
+/** A range of whole log lines, from the byte offset `from` up to but excluding `to`. */
 export interface ByteRange {
   readonly from: number;
   readonly to: number;
@@ -70,7 +74,10 @@ const parseLine = (text: string | null): LogIndex | null => {
 };
 
 const PLAIN_ITEM = String.raw`\{"item":"[0-9a-f]{64}","at":\[[\d,]+\](?:,"name":"[^"\\\0]*")?\},?`;
-/** An intact line without escapes. Matching it costs a fraction of parsing it. */
+/**
+ * Matches a well-formed index line that has no JSON escapes, and captures its byte range. This is
+ * much faster than parsing the line.
+ */
 const PLAIN_LINE = new RegExp(
   String.raw`^\{"schema":"flockstep-log-index-v1","from":(\d+),"to":(\d+),"items":\[(?:${PLAIN_ITEM})+\]\}$`,
 );

@@ -3,7 +3,7 @@
  * staging directory of one attempt, and holds files such as {out} until the item finishes.
  */
 export const STAGE_DIRECTORY = '.flockstep-stage';
-/** Holds output that waits for `--print`. */
+/** Holds command output until `--print` has printed it. */
 export const PRINT_DIRECTORY = `${STAGE_DIRECTORY}/print`;
 /** Holds the results that `--with` passes to commands, with a separate copy for each master. */
 export const SHARED_DIRECTORY = `${STAGE_DIRECTORY}/with`;
@@ -41,7 +41,10 @@ export const outputLayout = {
   file: (sha256: string): string => `files/${sha256.slice(0, 2)}/${sha256}`,
   /** Lists the attempts whose files `gc --files` has freed. */
   freed: '.flockstep-freed',
-  /** Lists the results that were not current when their job was retired. */
+  /**
+   * Written by `gc --retire`, which removes the ledger. Lists the results that were not current at
+   * that time, so that readers can still identify them.
+   */
   retired: '.flockstep-retired',
   /**
    * The trash directory into which one `gc` run moves results before deleting them
@@ -56,12 +59,13 @@ export const outputLayout = {
 export const stageOwnerOf = (epoch: string): string => epoch.slice(0, 12);
 
 /**
- * The paths of one job's stages. Names include the epoch, because tokens restart with each job and
- * several jobs may share an output directory. Formats 1 to 4 omit the epoch; pass '' to get their
- * layout.
+ * The paths of one job's stages. Names include the epoch, because lease tokens restart with each
+ * job and several jobs may share an output directory. Job formats 1 to 4 omit the epoch; pass '' to
+ * get their layout.
  *
- * Stages are spread over subdirectories by the first `digits` characters of the item's key, because
- * a client serializes the changes to each directory.
+ * Stages are spread over subdirectories by the first `digits` characters of the item's key. This
+ * lets them be created in parallel, because a file system client changes each directory one
+ * operation at a time.
  */
 export class StageLayout {
   readonly owner: string;
@@ -98,7 +102,7 @@ export class StageLayout {
     return `${this.attempt(item, token)}/links`;
   }
 
-  /** A stream that is too long for its result record. */
+  /** The file for standard output or error that is too long to fit in the result record. */
   stream(item: string, token: number, stream: 'stdout' | 'stderr'): string {
     return `${this.attempt(item, token)}/${stream}`;
   }
@@ -144,7 +148,10 @@ export const parseStageName = (name: string): StageName | null => {
   return item === undefined ? null : { item, token: Number(token), owner };
 };
 
-/** A file of `--results table`, in `results/` or `failures/`. `random` is 16 hex digits. */
+/**
+ * The name of a file in `results/` or `failures/` that holds many records, as written with
+ * `--results table`. `random` is 16 hex digits.
+ */
 export const tableName = (epoch: string, random: string): string =>
   `${epoch.slice(0, 12)}-${random}.jsonl`;
 

@@ -1,6 +1,7 @@
 /**
- * Decodes the text of a failed proof or probe into typed facts. Masters exchange and store a failure
- * only as text, possibly across releases. No other module inspects that text.
+ * Decodes the error text of a failed lock proof or probe (a file system check on a single host)
+ * into typed facts. Masters exchange and store a failure only as text, possibly across releases. No
+ * other module inspects that text.
  */
 import { isFullDisk, momentaryErrnoIn } from '../errors/file-failure.ts';
 import { KERNEL_KINDS } from './lock-kinds.ts';
@@ -106,7 +107,10 @@ export const decodeProofFailure = (text: string): ProofFailure => {
   };
 };
 
-/** A master stores this as its final message, and `causeOfRenewalFailure` depends on the wording. */
+/**
+ * The message that a master stores when it exits after a failed renewal. Do not reword it:
+ * `causeOfRenewalFailure` parses the stored text.
+ */
 export const renewalFailureText = (generation: bigint, cause: string): string =>
   `proving the lock again failed (renewal ${generation}): ${cause}`;
 

@@ -21,9 +21,9 @@ import { unlessFailing } from '../errors/expected-failures.ts';
 export { RESULT, type Result };
 
 /**
- * The largest sealed result: OUTPUT_FILES_MAX files with digests and attributes (180 MiB), their names
- * (RESULT_NAMES_BYTES_MAX), parameters, and two kept streams at up to six characters per byte (0.4
- * MiB each).
+ * The size limit for a result record. It allows for the digests and attributes of OUTPUT_FILES_MAX
+ * files (180 MiB), their names (RESULT_NAMES_BYTES_MAX), the item's parameters, and the beginnings
+ * of both output streams (0.4 MiB each, because JSON escaping can turn one byte into six).
  */
 export const RESULT_BYTES_MAX = 320 * 1024 * 1024;
 /** The limit for all file names of one result, in JSON. */
@@ -246,7 +246,7 @@ export const partsOfResult = (record: Result): Omit<ResultParts, 'lease'> => {
   };
 };
 
-/** For a caller that needs only the sealed bytes. */
+/** Like `sealResult`, but returns only the serialized record. */
 export const buildResult = (parts: ResultParts): Uint8Array => sealResult(parts).record;
 
 export const openResult = (bytes: Uint8Array): Opened<Result> => openRecord(bytes, RESULT);
@@ -303,7 +303,7 @@ const ATTEMPT_KEYS = [
   ...DETAIL_KEYS,
 ] as const;
 
-/** Extracts how the attempt ended, in the ledger's form. */
+/** Converts a result record to the shorter summary of the attempt that the ledger stores. */
 export const attemptIn = (result: Result): AttemptResult => {
   const { exitStatus, signal, durationMs, stdout, stderr, timedOut, name, item, content } = result;
   const attempt: AttemptResult = {

@@ -5,7 +5,8 @@
 
 /**
  * A segment is a directory of transactions, named by the number of its first transaction and a
- * nonce. Its writer creates it before any transaction refers to it, and it is never created again.
+ * nonce. A master creates the directory before any transaction refers to it. Once deleted, a
+ * segment is never recreated.
  */
 export const segmentName = (first: number, nonce: string): string => `${first}-${nonce}`;
 

@@ -85,7 +85,11 @@ export const MEMORY_REMEDY =
   'submit again with a --memory-per-item large enough for an item, or ' +
   'raise your own memory option if you passed one';
 
-/** The status JSON has only this text, so `isOutOfMemoryEnd` depends on how it ends. */
+/**
+ * The message for a batch job that exceeded its memory limit. It must end with MEMORY_REMEDY: the
+ * status JSON has no separate field for this cause, so `isOutOfMemoryEnd` recognizes it by that
+ * suffix.
+ */
 export const outOfMemoryEnd = (id: string, system: string): string =>
   `batch job ${id} exceeded its memory limit in ${system}; ${MEMORY_REMEDY}`;
 

@@ -1,14 +1,18 @@
 /**
- * Finds a failed program's own message. That is the last line of its output, unless the runtime of its
- * language has written a backtrace or a closing line after it.
+ * Extracts the error message from a failed program's output. This is normally the last line, but
+ * some language runtimes follow the message with a backtrace or a generic closing line, such as R's
+ * "Execution halted".
  */
 import { lastLine, withoutColours } from './error-text.ts';
 
 interface Runtime {
   readonly name: string;
-  /** Matches the last line. */
+  /** Matches the last line that this runtime prints after an error. */
   readonly closing: RegExp;
-  /** Tried in order. The first pattern that matches wins, and the groups of its last match form the message. */
+  /**
+   * Patterns for the error message, of which the first to match is used. If it matches several
+   * times, the last occurrence counts. Its capture groups are joined to form the message.
+   */
   readonly messages: readonly RegExp[];
 }
 

@@ -2,7 +2,7 @@
  * Checks untrusted JSON text for problems that JSON.parse accepts, such as deep nesting and
  * duplicate keys. The checks run in linear time and without recursion.
  */
-/** Limit on the nesting of objects and arrays in an envelope. */
+/** The maximum nesting depth of objects and arrays in a message or record. */
 export const JSON_DEPTH_MAX = 32;
 
 const QUOTE = 0x22;
@@ -11,7 +11,10 @@ const BACKSLASH = 0x5c;
 const CURLY_BIT = 0x20;
 const OPENING = 0x7b;
 const CLOSING = 0x7d;
-/** Matches the escapes \ud800 to \udfff, which canonical text uses only for lone surrogates. */
+/**
+ * Matches the escapes \ud800 to \udfff. JSON.stringify writes valid surrogate pairs unescaped, so
+ * such an escape is treated as a lone surrogate.
+ */
 const SURROGATE_ESCAPE = /u[dD][89a-fA-F]/y;
 
 /** The index of the closing quote, text.length if there is none, or -1 for a lone surrogate. */
@@ -43,8 +46,8 @@ export const whyUnparsable = (text: string): string | null => {
       if (depth > JSON_DEPTH_MAX) return `nested deeper than ${JSON_DEPTH_MAX}`;
     } else if ((code | CURLY_BIT) === CLOSING) depth -= 1;
   }
-  // A plain search is enough: between unescaped quotes and before a colon, `__proto__` can only be
-  // a key.
+  // Reject the key `__proto__`, which could pollute a prototype. A substring search is enough:
+  // between unescaped quotes and before a colon, that text can only be a key.
   return text.includes('"__proto__":') ? 'key __proto__' : null;
 };
 

@@ -42,8 +42,9 @@ export const variablesReadBy = (command: readonly string[]): string[] =>
   });
 
 /**
- * The names in a command configuration that may refer to columns. `--name` and `--group-by` are
- * checked separately.
+ * Returns the names that may refer to columns: those of placeholders, of environment variables that
+ * the command reads, and of columns used in resource options. `--name` and `--group-by` are checked
+ * separately.
  */
 export const namesUsedBy = (
   source: CommandSource & { readonly needs?: ItemNeeds | undefined },

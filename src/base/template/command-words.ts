@@ -32,7 +32,10 @@ export interface CommandWords {
   /** The `written` paths that the command overwrites rather than appends to. */
   readonly replaced: readonly string[];
   readonly declared: readonly string[];
-  /** The `declared` paths that are common to all items. */
+  /**
+   * `declared` holds the expanded `--makes` paths. This is the subset that has no placeholder, and
+   * so is shared by all items.
+   */
   readonly common: readonly string[];
 }
 
@@ -74,7 +77,8 @@ const replacedBy = ({ words, replaces = [], isGuess }: ScriptCommand): readonly 
 
 /**
  * Commands that take a lock or test a condition. A script may use them to ensure that only one item
- * writes a shared file.
+ * writes a shared file. If a script contains one, `replaced` is left empty, to avoid a false
+ * warning that items overwrite each other's output.
  */
 const GUARDS: ReadonlySet<string | undefined> = new Set(['flock', 'test', '[', '[[']);
 const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);
@@ -110,9 +114,9 @@ export const wordsFinder = (
       inDirectory(directory, { words: argv, reads: [], writes: [] }),
       ...scriptCommands(argv, variables, directory),
     ];
-    // Every value is a candidate path, because a script can read any of them from its environment.
-    // A downstream step inherits its values from upstream, so there only the values that appear in
-    // the command's arguments count.
+    // Each of the item's values may be a path, even if no placeholder uses it, because a script can
+    // read it from the environment. Items from an upstream job (`--from`) are an exception: their
+    // values are inherited, so only those that appear in the command's arguments count.
     const used = valuesOf(values.parameters)
       .filter(({ value }) => values.from === undefined || argv.some((word) => word.includes(value)))
       .filter((value) => !('origin' in value));

@@ -22,9 +22,12 @@ export interface DeclaredPath {
    * - `common`: any item may write it. The declaration only excludes it from change detection.
    */
   readonly kind: 'own' | 'out' | 'common';
-  /** Why the item must not run. */
+  /** An error message if the declaration is invalid for this item, which then must not run. */
   readonly refusal?: string;
-  /** A value such as '' or `..` moved the path out of the location that the template intends. */
+  /**
+   * One of the item's values, such as '' or `..`, makes the path point somewhere unintended. For
+   * example, `out/{}` becomes the whole of `out` if the value is empty.
+   */
   readonly isAstray?: true;
   /** All placeholders expanded to empty strings, as when `data{suffix}` becomes `data`. */
   readonly lacksValues?: true;
@@ -37,8 +40,9 @@ export interface DeclaredPath {
 export type DeclaredPaths = (values: CommandValues) => DeclaredPath[];
 
 /**
- * Normalizes a path. If it is absolute only because `{}` is, it is converted to a relative path, so
- * that its record stays valid when the project moves.
+ * Normalizes an expanded path. A relative template such as `{}.out` becomes absolute if the input's
+ * path is absolute. If the result is inside the working directory (`here`), it is made relative
+ * again, so that the stored path stays valid when the project moves.
  */
 const normalizeDeclaredPath = (text: string, template: string, here?: string): string => {
   const isMadeAbsolute =
@@ -71,9 +75,10 @@ const countOfParents = (path: string): number => path.split('/').filter((it) => 
  * of `out` for an empty value, and is outside `out` for `../data`.
  */
 const isAstray = (parts: Argument, values: CommandValues, template: string): boolean => {
-  // Append a NUL to each substituted value, to mark the path components in which a value ends. A
-  // dirname placeholder in the middle of the path may legitimately expand to `.`, and is left
-  // unmarked in that case.
+  // A path component that is empty, `.` or `..` is a problem only if a value produced it. To
+  // recognize such components after expansion, append a NUL to each substituted value. The
+  // exception is `{//}` in a template like `{//}/x.out`: it legitimately expands to `.`, and then
+  // gets no NUL.
   const marked = parts.map((part, at) => {
     if (typeof part === 'string') return part;
     const text = tidyPath(expandArgument([part], values));
@@ -151,9 +156,10 @@ export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSourc
 export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 /**
- * Expands `--makes` for an item whose input has not been located, so the input's path must be
- * guessed. For example, `a.txt` in the list `lists/all` may mean `lists/a.txt` or `./a.txt`. A
- * template that uses the input's path therefore yields one path per possibility, most likely first.
+ * Returns a function that expands `--makes` from the stored details of an item. These include the
+ * input's name but not its actual path, which must be guessed. For example, `a.txt` in the list
+ * `lists/all` may mean `lists/a.txt` or `./a.txt`. A template that uses the input's path therefore
+ * yields one path per possibility, most likely first.
  */
 export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => DeclaredPath[]) => {
   const { input, items } = declared;
@@ -174,9 +180,10 @@ export const declaredOfItems = (declared: Declarations): ((item: KnownItem) => D
 };
 
 /**
- * Returns the job's current declarations. A run without input options does not know what kind of
- * items the job has, so its revision lacks the `items` field. This therefore prefers the latest
- * revision that has the current `--makes` values and also has `items`.
+ * Returns the job's current `--makes` settings, normally those of the latest revision. However, a
+ * run without input options cannot fill in the `items` field (the kind of items that the job has).
+ * In that case, the newest revision that has this field and the same `--makes` values is used, if
+ * there is one.
  */
 export const currentDeclarations = (
   revisions: readonly { readonly declared?: Declarations }[],
@@ -191,8 +198,8 @@ export const currentDeclarations = (
 };
 
 /**
- * Returns a function that lists the paths that the latest revision declares for an attempt's item,
- * or null if that revision has no `--makes`.
+ * Returns a function that expands the job's current `--makes` values for the item of a stored
+ * attempt. Returns null if the latest revision has no `--makes`.
  */
 export const declaredByAttempts = (
   revisions: readonly { readonly declared?: Declarations }[],

@@ -58,7 +58,10 @@ import { relativePathOf } from './relative-path.ts';
 export interface CommandValues {
   /** The input's path on this host. For an item that consists of values, those values as text. */
   readonly path: string;
-  /** The file of which `path` is a copy. `{//}` and the like use it. */
+  /**
+   * If `path` is a copy of the input, the path of the original. Placeholders such as `{//}` are
+   * derived from the original.
+   */
   readonly original?: string;
   readonly id: string;
   /** Null when the command does not get an output directory. */
@@ -68,7 +71,8 @@ export interface CommandValues {
   /** Defaults to `CommandSource.inputPrefixes`. */
   readonly inputPrefixes?: CommandSource['inputPrefixes'];
   /**
-   * If `adopted` or `stored` is set, `path` is a copy, so `{/}` and the like use the name instead.
+   * Either flag, `adopted` or `stored`, means that `path` is the job's own copy of the input.
+   * Placeholders such as `{/}` are then derived from the item's name instead.
    */
   readonly adopted?: boolean;
   readonly stored?: boolean;
@@ -103,7 +107,10 @@ const PARTS: Readonly<Record<string, (text: string) => string>> = {
   '/.': (path) => withoutExtension(baseName(path)),
 };
 
-/** Whether `{}` is a path although the item may have values. */
+/**
+ * Whether `{}` expands to a path even if the item also has column values. This applies to `--from`
+ * items, and to input files combined with values.
+ */
 const hasPath = ({ parameters, from }: CommandValues): boolean =>
   from !== undefined || inputFileOf(parameters) !== undefined;
 
@@ -209,8 +216,7 @@ export const usesId = (source: CommandSource): boolean =>
   uses(source, 'id') || mentions(source, /\bFLOCKSTEP_ITEM\b/);
 
 /**
- * True if the command uses `{#}`, the input's position. There is no equivalent environment variable
- * to check for.
+ * True if the command uses `{#}`, the input's position, which is available only as a placeholder.
  */
 export const usesNumber = (source: CommandSource): boolean => uses(source, '#');
 
@@ -275,8 +281,8 @@ const isValue = ({ word }: Placeholder, values: CommandValues): boolean =>
 export type NamesFile = (value: string) => boolean;
 
 /**
- * The values behind `{word}` before a modifier such as `/.` is applied, in the same order as its
- * replacements.
+ * The replacements of `{word}` without its modifier. For example, for `{x/.}`, returns the full
+ * value of x.
  */
 const wholeValuesOf = (word: string, values: CommandValues): readonly string[] => {
   const whole = parameterOf(values, word) === undefined ? PART.exec(word)?.[1] : word;
@@ -334,8 +340,9 @@ export const expandArgument = (parts: Argument, values: CommandValues): string =
     .join('');
 
 /**
- * Whether `parts` contains `{}`, or a column placeholder without a modifier such as `/.`. If so,
- * the item need not be appended to the command.
+ * Whether `parts`, the parsed `--workdir`, contains `{}` or a column placeholder without a modifier
+ * such as `/.`. The working directory then identifies the item, so `{}` is not appended to a
+ * command that has no placeholders.
  */
 const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
   placeholdersIn([parts]).some(
@@ -428,8 +435,9 @@ const isInFileName = (parts: Argument, at: number): boolean => {
 };
 
 /**
- * Returns a function to be called with the values of each item. It calls `warn` for the first
- * unquoted value that a shell would interpret, or would split within a file name.
+ * Returns a function that checks an item's values, which are inserted into shell scripts without
+ * quoting. It warns if the shell would interpret a value as code, or would split what looks like a
+ * file name at a space. It warns at most once for all items.
  */
 export const shellSyntaxWarner = (
   source: CommandSource,
@@ -437,7 +445,8 @@ export const shellSyntaxWarner = (
   warn: (text: string, fields: LogSwitches) => void,
   from?: CommandValues['from'],
 ): ((parameters: Parameters) => void) => {
-  // If a placeholder is the whole script, its values are meant as code.
+  // Skip scripts that consist of a single placeholder, as in `sh -c {}`: there the value is meant
+  // to be code.
   const partial = parseCommand(source).filter((parts) => parts.length > 1);
   let slots = partial.flatMap((parts) =>
     parts.flatMap((part, at) =>

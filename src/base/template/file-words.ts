@@ -1,6 +1,7 @@
 /**
- * Lists the paths in an item's command line, and decides which of them an attempt must record for
- * change detection. Each of the others gets the reason why it is exempt.
+ * Lists the paths in an item's command line. An attempt records the state of these paths, so that
+ * its result becomes outdated if one of them changes. Paths that need no such record, such as the
+ * command's own output, are marked with an `Exemption`.
  */
 import { resolve } from 'node:path';
 import type { Environment } from '../records/environment.ts';
@@ -46,7 +47,7 @@ export type Exemption =
   /** The working directory and its parents hold the job's own results. */
   | 'working-directory'
   | 'kernel'
-  /** The script computes a part of the word. */
+  /** The word contains a shell expansion whose value is unknown until the script runs. */
   | 'expanded'
   /** A program that is looked up in PATH and whose name varies by item. */
   | 'searched';
@@ -61,11 +62,15 @@ export interface NamedPath {
   readonly place?: string;
   /** The word looks like a path. A nonexistent file is recorded only if this is true. */
   readonly isLikePath: boolean;
-  /** The outputs that the command writes inside this directory, relative to it. */
+  /**
+   * If the path is a directory: the files that this item's command writes inside it, relative to
+   * the directory.
+   */
   readonly outputs: readonly string[];
   /**
-   * Patterns that match the outputs of all items. Set if this directory has `outputs` and appears
-   * in every item's command.
+   * Wildcard patterns for the files that any item writes into this directory, to be ignored when
+   * checking it for changes. Set only if the directory has `outputs` and appears in every item's
+   * command.
    */
   readonly except?: readonly OutputPattern[];
   readonly exemption?: Exemption;
@@ -105,8 +110,9 @@ interface Template {
 type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string[]>>;
 
 /**
- * The name under which a path is recorded. Input paths and --workdir yield absolute paths, which
- * are converted back to relative ones so that the records survive moving the project.
+ * Returns the name under which a path is recorded. flockstep itself makes paths absolute when they
+ * come from the input or when --workdir is used. Those inside the working directory are made
+ * relative again, so that the records stay valid if the project moves.
  */
 const nameOf = ({ source, here }: CommandContext, word: string, isOfInput = false): string => {
   const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);

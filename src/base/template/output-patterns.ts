@@ -1,6 +1,7 @@
 /**
- * Wildcard patterns for the files that a job's items write into a directory that appears in every
- * item's command.
+ * Builds wildcard patterns that match the output files of all items. If every item's command names
+ * the same directory and also writes into it, these files must be ignored when the directory is
+ * checked for changes. Otherwise each item's output would make the other results outdated.
  */
 
 /**

@@ -1,4 +1,4 @@
-/** The files to which the script of an item redirects its output. */
+/** Finds the files to which an item's shell script redirects its output. */
 import type { RedirectTarget } from '../ports/inputs.ts';
 import { escapeRawBytes } from '../strings/bytes.ts';
 import { printable } from '../strings/words.ts';

@@ -1,4 +1,6 @@
-/** The replacement of `{rel}`: an input's path below its directory. */
+/**
+ * Computes the value of the `{rel}` placeholder: an input's path relative to its input directory.
+ */
 
 export interface NamedInput {
   readonly name: string;
@@ -7,7 +9,7 @@ export interface NamedInput {
    * (host/inputs/files/origins.ts).
    */
   readonly origin?: string | undefined;
-  /** See `CommandSource`. */
+  /** The input directories, in the form in which they prefix item names. See `CommandSource`. */
   readonly inputPrefixes?: readonly string[] | undefined;
 }
 
@@ -23,8 +25,9 @@ const belowDirectory = ({ name, origin = '', inputPrefixes }: NamedInput): strin
 };
 
 /**
- * An input list may contain any path. As in tar, `/data/a` and `../data/a` both become `data/a`, so
- * the result cannot escape a directory to which the command appends it.
+ * Returns the value of `{rel}`. An input list may contain absolute paths or `..`, which would let
+ * `out/{rel}` point outside `out`. These parts are therefore stripped, as tar does: `/data/a` and
+ * `../data/a` both become `data/a`.
  */
 export const relativePathOf = (input: NamedInput): string =>
   belowDirectory(input).replace(/^(?:(?:.*\/)?\.\.\/)?(?:\.?\/)*/s, '');

@@ -11,8 +11,8 @@ export const RESIDENT_MARK = '--flockstep-resident';
 export const RESIDENT_EXITED = 70;
 
 /**
- * Also checks the script's name, so that an ordinary command does not match merely because an
- * item's value equals the marker.
+ * Whether the command runs in a persistent process. Besides the marker, this checks for the Python
+ * worker script, because an ordinary command could receive the marker as an item's value.
  */
 export const isResident = (argv: readonly string[]): boolean =>
   argv.at(-3) === RESIDENT_MARK && argv.at(-5)?.endsWith('/_worker.py') === true;

@@ -43,8 +43,8 @@ export type Argument = readonly (string | Placeholder)[];
 /** Braces after a dollar sign belong to the shell. */
 const BRACES = /(?<!\$)(\{[^{}]*\})/;
 /**
- * Matches brace contents that have no shell syntax. Other braces may enclose a command group, so
- * they are left visible to the shell scanner.
+ * Matches brace contents that have no shell syntax, and so can be treated as a placeholder in a
+ * script. Other braces, such as `{ cd x; make; }`, are parsed as shell code.
  */
 const WITHOUT_SYNTAX = /^(?:#|[^\s'"`\\$;&|<>()#][^\n'"`\\$;&|<>()#]*)?[/.]*$/;
 
@@ -103,7 +103,10 @@ export const parseMakes = ({
   placeholder,
 }: Omit<CommandSource, 'command'>): Argument[] => makes.map((path) => split(path, placeholder));
 
-/** The texts in which braces may name columns. */
+/**
+ * The strings that may contain column placeholders: the command's arguments, `--workdir` and
+ * `--makes`. Empty with -I, which disables these placeholders.
+ */
 export const textsWithColumns = (source: CommandSource): string[] => {
   const { command, placeholder, workdir = [], makes = [] } = source;
   return placeholder === undefined ? command.concat(workdir, makes) : [];

@@ -18,15 +18,15 @@ export const HOW_TO_PASS =
   "to pass ::: on to the command, write the whole command as sh -c '… ::: …'";
 
 /**
- * A marker for tracing a column through expansion. It is unambiguous because arguments cannot
- * contain NUL.
+ * A dummy value for a column, used to test whether the column appears in the expanded command. It
+ * cannot occur by accident, because arguments cannot contain NUL.
  */
 const markOf = (column: string): string => `\0${column}\0`;
 
 const isNamed = (source: CommandSource, column: string, { others }: Multiplied): boolean => {
   const text = textsWithColumns(source).join(' ');
-  // A downstream step continues the column numbering of its upstream job, which may not have
-  // started yet. So accept any numbered placeholder.
+  // With --from, the `:::` columns are numbered after those of the upstream job. That job may not
+  // have started yet, so the actual number is unknown, and any numbered placeholder is accepted.
   if (others === 'results' && /^\d+$/.test(column)) return /\{\d+[/.]*\}/.test(text);
   const forms = ['', '/', '//', '.', '/.'].map((part) => `{${column}${part}}`);
   const variables = [...source.command.join(' ').matchAll(/\$\{?([A-Za-z_]\w*)/g)];

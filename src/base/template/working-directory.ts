@@ -16,9 +16,10 @@ export const below = (directory: string, path: string): string =>
   isAbsolute(path) ? path : `${directory.replace(/\/+$/, '')}/${path.replace(/^(?:\.\/+)+/, '')}`;
 
 /**
- * Whether a value is a relative path: it names a file, or it has a slash and its first component is an
- * existing directory. The bare name of a directory does not count, because `--workdir {}` creates a
- * directory for every value.
+ * Whether a value should be treated as a relative path: it names a file, or it has a slash and its
+ * first component is an existing directory. A bare directory name does not count. Otherwise a plain
+ * value such as `fast` would turn into a path as soon as `--workdir {}` had created a directory
+ * with that name.
  */
 export const isRelativePath = (value: string, exists: (path: string) => boolean): boolean => {
   if (value === '' || isAbsolute(value) || NUMBER.test(value)) return false;

@@ -51,11 +51,14 @@ export const LASTING_MS = 2_000;
  */
 const COMPUTING_SHARE = 0.05;
 /**
- * A receive that starts within this time of an abandoned one counts as a retry. A program that does
- * real work in between takes longer.
+ * A receive that starts within this time after the program abandoned the previous receive counts as
+ * a retry. A program that does real work in between takes longer.
  */
 const REPEAT_MS = 50;
-/** Polls that are further apart than this do not count as one wait. */
+/**
+ * A poll is a probe that finds no message, or a receive that the program abandons. Polls that are
+ * further apart than this do not count as one continuous wait.
+ */
 const POLL_GAP_MS = 10_000;
 
 type Poll = AgentRequestOf<'receive' | 'probe'>;

@@ -1,7 +1,7 @@
 /**
  * Tracks which calls a member has accepted. Callers keep sending to a departing member until a new
- * view drops it. The member therefore stores this record when it leaves, so that callers can
- * determine which of their unanswered calls never ran [P-260].
+ * view drops it. The member therefore stores a record of its accepted calls when it leaves, so that
+ * callers can determine which of their unanswered calls never ran [P-260].
  */
 import { addressOfMark, type CallContext, type SlotAddress } from '../rpc/index.ts';
 import type { AcceptedCalls } from '../../base/records/generated/accepted-calls.ts';
@@ -25,8 +25,8 @@ export class CallAdmission {
   }
 
   /**
-   * Forgets callers that have been dropped. They will never see the view that drops this member, so
-   * they will never read its record.
+   * Forgets callers that are no longer members. A caller reads the record of accepted calls only
+   * after it sees this member leave, which a dropped caller never will.
    */
   retainCallers(members: readonly string[]): void {
     for (const id of this.lastCalls.keys()) if (!members.includes(id)) this.lastCalls.delete(id);

@@ -57,8 +57,9 @@ export class Caller {
     const result = await this.sendInTurn(member, args, request, signal);
     // If the outcome is `unknown`, keep the arguments, because the callee may still read them.
     if (result.kind !== 'unknown' || !rosters.has(member)) void store.release(args.value);
-    // A guarded call (one that is safe to repeat) may have run before it was resent in a new RPC
-    // session. The callee's record of accepted calls therefore cannot prove that it never ran.
+    // A member that leaves cleanly records which calls it accepted, so a call missing from that
+    // record never ran. This does not hold for a guarded call (one that is safe to repeat), which
+    // may have run before it was resent in a new RPC session.
     if (request.guarded !== true && this.cameTooLate(member, result))
       return failedAnswer(id, CALLEE_LEFT);
     if (result.kind !== 'replied' || !result.ok) return failedAnswer(id, result);

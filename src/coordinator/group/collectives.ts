@@ -60,7 +60,8 @@ interface Progress {
 }
 
 /**
- * The membership that the program expects. If it is out of date, a round fails with reason `view`.
+ * The membership that the program believes the group has. If that belief is out of date, the
+ * program's next round fails with reason `view`.
  */
 interface Expectation {
   /** The view that the program expected in its first operation. It is set once, by that operation. */
@@ -79,7 +80,10 @@ interface Expectation {
 const LINGER_MS = 2_000;
 const RECOVER_ADVICE = 'all members must call recover() before the next collective';
 
-/** Removes the advice from the message of a failed collective, which must append it after "; ". */
+/**
+ * Removes the advice to call `recover()` from the message of a failed collective. Code that builds
+ * such a message must put "; " before the advice, or it will not be found.
+ */
 export const withoutRecoverAdvice = (message: string): string =>
   message.replace(`; ${RECOVER_ADVICE}`, '');
 
@@ -120,8 +124,8 @@ export class Collectives {
    */
   private serial = 0;
   /**
-   * A recovery that completed just as this program abandoned it. The program's next `recover`
-   * returns it.
+   * The result of a recovery that completed just as the program stopped waiting for it. The
+   * program's next `recover` returns this result instead of starting another recovery.
    */
   private undeliveredRecovery: Meeting | null = null;
 
@@ -154,9 +158,10 @@ export class Collectives {
   }
 
   /**
-   * Returns `firstView`, and sets it on the program's first operation. It is the latest view up to
-   * which members have only joined and none has left, but no later than `view`, the latest view
-   * that the program has seen.
+   * Returns the view that the program is considered to have started in. The program's first
+   * operation fixes it. Members that join before then should not make that operation fail, so the
+   * starting view advances through every view change that only added members. It never advances
+   * beyond `view`, the latest view that the program has seen.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;
@@ -187,7 +192,8 @@ export class Collectives {
         await task(answer);
       } catch (error) {
         answer.reject(error);
-        // A failed report can be ignored: the others find out when this member recovers or leaves.
+        // An error while reporting the fault to root can be ignored: the others learn of the fault
+        // when this member recovers or leaves.
         await this.giveUp(error).catch(ignoreRequestFailure);
       }
     });
@@ -314,8 +320,8 @@ export class Collectives {
   }
 
   /**
-   * The JSON needs no validation: root wrote it, and the digest of its envelope or file has been
-   * verified.
+   * Reads the JSON value of an outcome. It needs no validation: root wrote it, and the digest of
+   * its envelope or file has been verified.
    */
   private async readOutcome({ value }: RoundOutcome, readers: number): Promise<unknown> {
     const { store } = this.context;
@@ -351,8 +357,9 @@ export class Collectives {
   }
 
   /**
-   * Waits for the outcome of a recovery. Throws if the wait is aborted and root confirms that this
-   * member has withdrawn before the recovery was complete.
+   * Waits for the outcome of a recovery. If the wait is aborted, asks root to withdraw this member
+   * from the recovery, and throws once root confirms. If the recovery has already completed by
+   * then, returns its outcome instead.
    */
   private async awaitRecovery({ signal }: OperationWait): Promise<Meeting> {
     const { rosters } = this.context;
@@ -368,8 +375,9 @@ export class Collectives {
       if (reply.state !== 'done') continue;
       const { outcome } = reply;
       this.recordOutcome(outcome);
-      // An outcome other than a recovery belongs to a round that completed after this member's call
-      // had failed, so the program missed its result.
+      // Root may instead reply with the outcome of an earlier round, which completed after the
+      // collective had already failed on this member. The program never received that result, so
+      // record the miss and ask again.
       this.progress.hasMissed = outcome.kind !== 'recovery';
       if (this.progress.hasMissed) continue;
       const size = rosters.at(outcome.view).ids.length;

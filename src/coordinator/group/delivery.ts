@@ -12,7 +12,7 @@ import type { Carried, Receipt } from './value-store.ts';
 export type CollectiveAnswer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
 
 export interface CompletedRound {
-  /** The number of the round's outcome. */
+  /** The sequence number that root assigned to the round's outcome. */
   readonly round: number;
   readonly parts: readonly Part[];
   readonly roster: Roster;
@@ -34,8 +34,9 @@ const valueFor = (parts: readonly Part[], reader: number, writer: number): Carri
 };
 
 /**
- * The files that a member must release, each with its number of readers: the files that the member
- * reads, and any that it wrote but nobody reads.
+ * Lists the value files that a member must release, each with its number of readers. A file is
+ * deleted once all its readers have released it. The member releases the files that it reads, and
+ * any that it wrote but nobody reads.
  */
 const filesToRelease = (
   parts: readonly Part[],
@@ -98,8 +99,10 @@ export class Delivery {
   }
 
   /**
-   * Delivers the reduction that rank 0 computes. The round is already complete, so a deadline does
-   * not fail it: this member stops waiting for rank 0 and delivers the unreduced inputs instead.
+   * Fetches the result of an `allreduce` from rank 0, which computes it for all members, and
+   * delivers it. Every member has already contributed, so a deadline does not fail the round.
+   * Instead, this member stops waiting for rank 0 and delivers the inputs, for its own program to
+   * reduce.
    */
   private async deliverResult(completed: CompletedRound): Promise<void> {
     const { parts, roster, signal, answer } = completed;

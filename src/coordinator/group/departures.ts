@@ -26,7 +26,10 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
 export type Departure = 'finished' | 'left' | 'lost';
 
 const NAME = /^(.*)\.(finished|left)$/;
-/** Enough for the longest record that the schema allows. */
+/**
+ * The size limit of a departure file. It fits the longest list of accepted calls that the schema
+ * allows.
+ */
 const FILE_BYTES_MAX = 4 * 1024 * 1024;
 
 const pathOf = (id: string, departure: Departure): string =>
@@ -63,16 +66,19 @@ export class Departures {
     return lookup;
   }
 
-  /** Lists the directory only once, and so may miss a member that has just finished. */
+  /**
+   * Whether any of these members left as `finished`. Lists the directory only once, and so may miss
+   * a member that has just finished.
+   */
   async hasAnyFinished(ids: readonly string[]): Promise<boolean> {
     if (!ids.every((id) => this.known.has(id))) await this.list();
     return ids.some((id) => this.known.get(id) === 'finished');
   }
 
   /**
-   * A best-effort check, which affects only the wording of an error. Lists the directory at most
-   * once per member, without retries, and returns false if a member's file is not yet visible on
-   * this host.
+   * Whether all of these members left as `finished`. This is a best-effort check, which affects
+   * only the wording of an error. It lists the directory at most once per member, without retries,
+   * and returns false if a member's file is not yet visible on this host.
    */
   haveFinished(ids: readonly string[]): boolean {
     this.listOnceFor(ids);

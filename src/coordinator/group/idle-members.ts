@@ -53,15 +53,18 @@ export class IdleMembers {
     const others = current.ids.filter((id) => id !== ownId);
     const sinceMs = clock.now();
     const answers = await Promise.all(others.map((id) => this.queryIdleMs(id, isPollIdle(id))));
-    // The answers date from different moments. Adding the time spent asking ensures that the idle periods overlap.
+    // Each member answers at a different moment during the query. Requiring `ALL_IDLE_MS` plus the
+    // duration of the query ensures that all members were idle at the same time for at least
+    // `ALL_IDLE_MS`.
     const leastMs = ALL_IDLE_MS + clock.now() - sinceMs;
     this.busy = others.find((_, index) => (answers[index] ?? 0) < leastMs);
     return this.busy === undefined && activity.idleMs >= leastMs && current === rosters.current;
   }
 
   /**
-   * Returns how long a member has been idle. Agents before 0.2.0 lack this procedure. They count as
-   * idle, so that a receive cannot wait forever.
+   * Returns how long a member has been idle. A member whose query fails counts as idle, so that a
+   * receive cannot wait forever. This happens with agents before 0.2.0, which lack the
+   * `flockstep.idle` procedure.
    */
   private async queryIdleMs(id: string, isPollIdle: boolean): Promise<number> {
     try {

@@ -29,8 +29,8 @@ export const MESSAGES = 'flockstep.messages';
 /** How much the inbox holds for each sender. The files of large values do not count. */
 const SENDER_QUOTA = { messages: 1024, bytes: 8 * 1024 * 1024 };
 /**
- * The longest that a call blocks on a full inbox. The limit frees the RPC slot of a sender that has
- * given up.
+ * The longest that a sender's call blocks on a full inbox before the message is refused. Without a
+ * limit, a send that the program has abandoned would occupy its RPC slot indefinitely.
  */
 const HELD_MS_MAX = 1_000;
 const UNRECEIVED_SHOWN = 3;
@@ -133,7 +133,8 @@ export class MessageInbox {
 
   /**
    * Marks a message as old if it was sent before the last recovery. Messages from members that
-   * joined after that recovery are exempt: they are new, although they carry a low recovery number.
+   * joined after that recovery are exempt. Such a sender did not take part in the recovery, so even
+   * its new messages carry a lower recovery number.
    */
   private markIfOld(message: StoredMessage): void {
     const { recoveries, rosters } = this.context;
@@ -242,7 +243,10 @@ export class MessageInbox {
     return arrival.promise;
   }
 
-  /** Does nothing if the receive has ended meanwhile, or if there is no failure. */
+  /**
+   * Rejects a pending receive with `failure`. Does nothing if the receive has already ended, or if
+   * `failure` is null.
+   */
   private fail(filter: Filter, failure: LazyError | null): void {
     if (failure === null) return;
     this.receivers.get(filter)?.reject(failure());
@@ -275,7 +279,8 @@ export class MessageInbox {
     const { clock } = this.context;
     if (this.tryAccept(message, origin)) return true;
     this.dropOld(origin.sender);
-    // `roomMade` also fires for other senders, so the call is held until this message fits or the time is up.
+    // `roomMade` also fires when space is freed for other senders, so keep waiting until this
+    // message fits or the time is up.
     const untilMs = clock.now() + HELD_MS_MAX;
     while (!this.tryAccept(message, origin)) {
       if (clock.now() >= untilMs) return false;
@@ -313,7 +318,10 @@ export class MessageInbox {
     }
   }
 
-  /** Returns false if the sender's quota is used up and no receive is waiting for this message. */
+  /**
+   * Hands a message to a waiting receive, or else stores it. Returns false if no receive is waiting
+   * for it and the sender's quota is used up.
+   */
   private tryPlace(
     message: StoredMessage & { readonly value: Carried },
     state: SenderState,

@@ -23,7 +23,7 @@ export interface MemberLink {
   readonly calls: MemberCalls;
   /** True if the loss or departure of any master terminates the whole group. */
   readonly isFailFast: boolean;
-  /** Opens the stored state of a rank's stateful procedures. */
+  /** Opens the stored state of the stateful procedures that the given rank serves. */
   readonly openProcedureState: (rank: number, apply: ApplyEffect) => ProcedureState;
 }
 

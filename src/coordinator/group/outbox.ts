@@ -41,8 +41,9 @@ export class MessageOutbox {
     } catch (error) {
       store.discard([given]);
       ignoreFailure(error);
-      // If the program does not use a communicator, an unknown rank is reported as a membership
-      // change: the member may have left or not yet joined.
+      // Without a communicator (`view` is undefined), ranks are not fixed, so an unknown rank may
+      // belong to a member that has left or not yet joined. Report it as a membership change
+      // instead of a usage error.
       throw view === undefined ? groupFailure('view', messageOf(error)) : error;
     }
     this.senders.noteSent(id);

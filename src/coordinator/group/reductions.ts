@@ -18,7 +18,10 @@ import type { Carried } from './value-store.ts';
 type Part = Extract<GroupRequest, { type: 'give' }>['part'];
 
 const REDUCTION = 'flockstep.reduction';
-/** In a smaller group, fetching rank 0's result costs more than reading the other member's value. */
+/**
+ * The smallest group that uses this optimization. With only two members, fetching rank 0's result
+ * costs more than reading the other member's value and reducing it locally.
+ */
 const MEMBERS_MIN = 3;
 /** How long a member waits for rank 0, whose program may be computing something else. */
 const TIMEOUT = { leastMs: 5_000, bytesPerMs: 10_000 };
@@ -51,8 +54,9 @@ export const isReducedOnce = (parts: readonly Part[]): boolean => {
 };
 
 /**
- * Strips the reducer digests when they are not needed. They would make up most of a small
- * allreduce's outcome.
+ * Removes the digests of the reduce function from the contributions, unless rank 0 reduces for
+ * everyone. They serve no other purpose, and in an allreduce of small values they would make up
+ * most of the data that root publishes.
  */
 export const withoutUnusedReducers = (parts: readonly Part[]): readonly Part[] =>
   parts[0]?.kind === 'allreduce' && !isReducedOnce(parts)

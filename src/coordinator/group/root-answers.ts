@@ -30,7 +30,9 @@ export class RootAnswers {
   private readonly roundCoordinator: RoundCoordinator;
   private readonly entries = new Map<string, Entry>();
   private readonly resumed = new Condition();
-  /** The entries that root's bulletin answers. Null until this member is root. */
+  /**
+   * The requests whose answers are currently in root's bulletin. Null until this member is root.
+   */
   private published: ReadonlySet<Entry> | null = null;
   private isScheduled = false;
 
@@ -67,7 +69,10 @@ export class RootAnswers {
     return reply;
   }
 
-  /** Collects the requests from the latest register reads. Returns true if they have changed. */
+  /**
+   * Picks up the members' requests from the most recently read copies of their registers. Returns
+   * true if any request was posted or removed.
+   */
   collect(): boolean {
     const { link, rosters } = this.context;
     if (this.published === null || !link.calls.mayAnswer) return false;

@@ -35,8 +35,8 @@ export class RootRequests {
 
   /**
    * Sends a request to root, retrying across changes of root until it is answered. Returns null if
-   * `signal` aborts first. Each call of `request` must return a higher serial number, so that root
-   * discards the previous request.
+   * `signal` aborts first. `request` builds the request anew for each attempt, and must give it a
+   * higher serial number each time, so that root discards the previous attempt.
    */
   async ask(request: () => RootRequest, signal?: AbortSignal): Promise<GroupReply | null> {
     const { context } = this;
@@ -60,9 +60,10 @@ export class RootRequests {
     if (this.pending === null || this.pending.root === rosters.ownId) return false;
     const { root, request, answer } = this.pending;
     const answers = link.calls.bulletins.read(root, GROUP_ANSWERS);
-    // Keep waiting while root's bulletin is in a separate file that is not yet visible. An RPC is
-    // no substitute: a departing root answers no calls, and deletes that file once the request is
-    // withdrawn.
+    // A large bulletin is stored in a separate file, which may become visible on this host later
+    // than the register that refers to it. Keep waiting for that file. Falling back to an RPC could
+    // lose the answer: a root that is leaving answers no calls, and deletes the file once this
+    // member removes its posted request.
     if (link.calls.bulletins.mayAppear(root)) return false;
     const reply = answers && replyIn(answers, request, rosters);
     if (answers !== null && reply === null) return false;

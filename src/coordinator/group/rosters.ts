@@ -21,8 +21,8 @@ export interface Roster {
   readonly hosts: readonly string[];
   readonly digest: string;
   /**
-   * Shared by consecutive rosters that differ only by added members, and therefore agree on all
-   * existing ranks.
+   * An object shared by consecutive rosters that differ only by added members, and therefore agree
+   * on all existing ranks. `latest` is the newest of these rosters.
    */
   readonly growth: { latest?: Roster };
 }
@@ -185,8 +185,8 @@ export class Rosters {
 
   /**
    * Resolves the recipient of a message or call to a member id. If `ranks.view` is set, a rank
-   * refers to that view. Throws E_EXCHANGE if the member is gone or the rank is ambiguous, and
-   * E_USAGE if there is no such rank.
+   * refers to that view. Throws E_EXCHANGE if the member is gone, or if the rank now belongs to a
+   * different member than the program expects. Throws E_USAGE if there is no such rank.
    */
   resolveRecipient(
     what: string,

@@ -1,12 +1,13 @@
 /**
  * Root's side of the collectives [P-290 to P-294]. For each collective (a round), root gathers one
- * contribution from every member and decides the outcome.
+ * contribution from every member and decides the outcome. A fault is a failure that blocks further
+ * rounds until all members call `recover` (a recovery).
  *
  * A round completes only if every member of root's view has contributed, and all contributions
- * agree on the membership and on the number of failed rounds so far. No member contributes before
- * it has received the previous outcome, so root retains only the latest one. A new root first
- * collects every member's last outcome, so a round that completed for one survivor completes for
- * all.
+ * agree on the membership and on the number of rounds that have failed since the last outcome. No
+ * member contributes before it has received the previous outcome, so root retains only the latest
+ * one. A new root first collects every member's last outcome, so a round that completed for one
+ * survivor completes for all.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { boundedText, messageOf } from '../../base/errors/errors.ts';
@@ -21,8 +22,8 @@ import { describeRosterMember, type Roster } from './rosters.ts';
 export const GROUP = 'flockstep.group';
 const RETRY_MS = 1_000;
 /**
- * How long root waits before it notifies the remaining members that a recovery is in progress.
- * Quick recoveries need no notice.
+ * After a member calls `recover`, root waits this long before it notifies the members that have
+ * not. If they all join the recovery in the meantime, no notice is sent.
  */
 const NOTICE_MS = 200;
 
@@ -39,7 +40,7 @@ interface Survivor {
   readonly hasMissed: boolean | null;
 }
 
-/** The value of a recovery's outcome. */
+/** The result of a recovery, which root sends to all members. */
 export interface Regrouping {
   /** Indexed by rank. */
   readonly survivors: readonly Survivor[];
@@ -70,7 +71,10 @@ export const parseGroupReply = (result: object): GroupReply => {
   return result;
 };
 
-/** Whether the member took part in this outcome but has not yet received it. */
+/**
+ * Whether the member took part in the round that produced this outcome, but has not yet received
+ * the outcome.
+ */
 export const isUnseenOutcome = ({ after, firstView }: Position, outcome: RoundOutcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
 
@@ -112,8 +116,9 @@ export class RoundCoordinator {
    */
   private readonly serials = new Map<string, number>();
   /**
-   * Members that were already present when a round failed. That round must fail for them too,
-   * whereas members that joined later are unaffected.
+   * Members that were already in the group when a round failed because of a view change. Even if
+   * they have not started that round yet, it must fail for them too, so that all programs see the
+   * same sequence of results. Members that joined later simply take part in the current round.
    */
   private readonly expected = new Set<string>();
   private roster: Roster;
@@ -223,9 +228,10 @@ export class RoundCoordinator {
   }
 
   /**
-   * Called when a member reports a failed round. Adds the members of the reporter's first view to
-   * `expected`. If one of them has already contributed as a newcomer, its contribution is
-   * discarded, so that the round fails for it too.
+   * Called when a member's contribution shows that an earlier round failed for it. The members of
+   * the view in which that member started were present for the failed round, so they are added to
+   * `expected`. Root may already have mistaken one of them for a later joiner and accepted its
+   * first contribution. That contribution is discarded, so that its round fails too.
    */
   private noteExpected({ firstView }: Position): void {
     for (const id of this.context.rosters.at(firstView).ids) {

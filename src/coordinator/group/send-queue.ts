@@ -36,8 +36,9 @@ interface Numbered extends Waiting {
   readonly message: GroupMessage;
   readonly bytes: number;
   /**
-   * True once a call that carried this message has ended without an answer. The receiver then owns
-   * the message's file.
+   * True once a call that carried this message has ended without an answer. If the message's value
+   * is stored in a file, the sender must then keep that file, because the receiver may still read
+   * it.
    */
   mayHaveArrived?: boolean;
 }
@@ -111,9 +112,12 @@ export class SendQueue {
   }
 
   /**
-   * Returns false if the next message must be sent on its own. The receiver never blocks a batch on
-   * a full inbox, so a message that is cancelled while the inbox is full cannot arrive later as
-   * part of a batch.
+   * Sends several messages in one call. Returns false if some were not accepted, in which case the
+   * first of them must be sent on its own.
+   *
+   * If its inbox is full, the receiver refuses the rest of a batch immediately instead of waiting
+   * for room. A waiting batch could otherwise deliver a message that the program had cancelled in
+   * the meantime.
    */
   private async sendBatch(batch: readonly Numbered[]): Promise<boolean> {
     const args = { messages: batch.map(({ message }) => message) };

@@ -41,7 +41,11 @@ export class SenderLiveness {
   private readonly context: GroupContext;
   /** The members that have not replied since this member last sent them a message. */
   private readonly owing = new Set<string>();
-  /** The departed senders (with tags) that the program has probed since the last `forgetProbes`. */
+  /**
+   * The combinations of departed sender and tag for which the program has probed since the last
+   * `forgetProbes`. Probing the same combination again fails, because the program is then polling
+   * for a message that cannot arrive.
+   */
   private readonly probesForDeparted = new Set<string>();
 
   constructor(context: GroupContext) {

@@ -77,8 +77,9 @@ export class ServedProcedures {
   }
 
   /**
-   * Cancels the requests that have not reached their commit step, by resolving them to null. Those
-   * calls have had no effect.
+   * Cancels the open requests of stateful procedures that are still computing their result (the
+   * `decide` and `prepare` steps), by resolving them to null. Nothing has been committed for those
+   * calls, so they have had no effect.
    */
   cancelUncommitted(): void {
     for (const { step, response } of this.openRequests.values())

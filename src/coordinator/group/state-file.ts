@@ -3,9 +3,10 @@
  * sampled once a second and written only when it changes, so quick operations cause no file I/O.
  *
  * Each state goes into a new file, because some file systems are slow to show a rewritten file to
- * other hosts. A member that exits cleanly removes its own file. It also removes the files of lost
- * members, if its program was notified of the loss or joined afterwards. Files left over after a
- * run therefore indicate that the group was interrupted.
+ * other hosts. A member that exits cleanly removes its own file. It also removes the files of dead
+ * members that the group has carried on without: those whose loss was reported to its program, and
+ * those that died before it joined. Files left over after a run therefore indicate that the group
+ * was interrupted.
  */
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';
 import type { MemberState } from '../../base/records/generated/member-state.ts';
@@ -143,8 +144,9 @@ export class StateFile {
   private async run(): Promise<void> {
     const { rosters, clock } = this.context;
     await this.update();
-    // List the earlier members now. A listing at exit could include members that joined after this
-    // member's last view.
+    // Record which members already have state files, so that `close` can remove the files of those
+    // that died before this member joined. A listing at exit would be too late: it could include
+    // new members that this one never saw, and mistake them for dead ones.
     if (!rosters.isFounder) this.earlierMembers = this.listStates().map(({ id }) => id);
     else if (rosters.rank === 0) await this.removeStatesOf((id) => !rosters.has(id));
     for (;;) {

@@ -11,8 +11,8 @@ import type { GroupContext } from './context.ts';
 import type { DeclaredProcedure, ProcedureRequest, Response } from './served.ts';
 
 /**
- * The maximum size of a state or effect, encoded as a JSON string. Together with its envelope, it
- * must fit in 1 MiB.
+ * The maximum size of a state or effect, encoded as a JSON string. The record that wraps it must
+ * fit in 1 MiB.
  */
 const STATE_BYTES_MAX = 1_000_000;
 /** How long a leaving member waits for running calls, so that their callers learn the outcome. */

@@ -1,7 +1,7 @@
 /**
- * Converts values between the form used by the client (the program's library, which talks to the
- * agent in JSON lines) and the form sent between masters in envelopes. Also manages the files of
- * large values.
+ * Converts values between two forms. One is used by the client: the library in the user's program,
+ * which talks to the agent in JSON lines. The other is used in envelopes, the JSON messages that
+ * masters exchange. Also manages the files of large values.
  *
  * A value that is too large for an envelope is stored in `payloads/`, and the envelope carries its
  * file name and checksum. Clients read and write these files directly, so that large arrays never
@@ -37,8 +37,8 @@ type HashedFile = Extract<Carried, { sha256: string }>;
 export type ClientTraits = Pick<AgentRequestOf<'hello'>, 'readsPacked' | 'readsCrc32'>;
 
 /**
- * The largest value that is sent inline in an envelope. The limit ensures that every reply fits in
- * its RPC slot's cache.
+ * The largest value that is sent inline in an envelope. The limit keeps every RPC reply small
+ * enough for the callee to cache it in case the call is retransmitted.
  */
 export const CARRIED_BYTES_MAX = 48 * 1024;
 /**
@@ -46,7 +46,10 @@ export const CARRIED_BYTES_MAX = 48 * 1024;
  * files.
  */
 const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
-/** The agent hashes a file in parts of this size, so that its heartbeat continues. */
+/**
+ * The agent hashes a file in parts of this size and yields between them, so that a large file does
+ * not delay its heartbeat.
+ */
 const HASHED_PART_BYTES = 1024 * 1024;
 const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
 const POLL = { leastMs: 5, mostMs: 500 };
@@ -215,8 +218,9 @@ export class ValueStore {
   }
 
   /**
-   * Like `release`, for several values with the same readers. Readers are counted on the first
-   * file, so all of them must list the same file first.
+   * Like `release`, for several values with the same readers. Finished readers are counted with
+   * marker files named after the first file in `values`, so every reader must pass the same file
+   * first.
    */
   releaseTogether(values: readonly Carried[], readers: number): Promise<void> {
     const files = values.flatMap((value) => ('file' in value ? value.file : []));
@@ -243,9 +247,10 @@ export class ValueStore {
   }
 
   /**
-   * Counts this reader by exclusively creating the next numbered marker for the file, and returns
-   * that number. A directory listing alone would not be enough, because the last two readers could
-   * each miss the other's marker.
+   * Records that one more reader has finished with the file, and returns how many have finished so
+   * far. Each reader exclusively creates the next free marker file (`<file>.1`, `<file>.2`, …).
+   * Merely counting markers in a directory listing would not work, because the last two readers
+   * could each miss the other's marker.
    */
   private async addMarker(file: string): Promise<number> {
     const { directory, id } = this;

@@ -1,4 +1,7 @@
-/** A member's context within one view, and the controls available to the program that embeds it. */
+/**
+ * Defines a master's context within one view, and the controls available to the program that embeds
+ * the master.
+ */
 import type { ViewMembership, MemberControl } from '../members/membership.ts';
 import type { MembershipOptions } from '../members/options.ts';
 import type { MasterCounters } from './counters.ts';
@@ -11,8 +14,8 @@ export interface MemberContext extends ViewMembership {
   readonly ports: MemberPorts;
   readonly control: LifecycleControl;
   /**
-   * True if this master is rejoining after being dropped, and already had the job open. Its run has
-   * therefore already started [P-198].
+   * True if this master had the job open, was dropped, and is now rejoining. It continues its
+   * existing run instead of starting a new one [P-198].
    */
   readonly isReturning?: boolean;
 }

@@ -1,10 +1,11 @@
 /**
  * Turns a new process into a member of a view. Probes the local mount, creates the master's
- * register (the state file that its peers poll), finds the other masters and starts the heartbeat.
- * The caller supplies the code to run in the view.
+ * register (the state file that its peers poll), finds the other masters (the rendezvous) and
+ * starts the heartbeat. The caller supplies the code to run in the view.
  *
  * Guarantee: `enterView` never rejects, and leaves no descriptor open and no timer pending. A
- * master killed by SIGKILL has no outcome; its peers see its register stop advancing [P-84].
+ * master killed by SIGKILL cannot report its exit; its peers notice that its register is no longer
+ * updated [P-84].
  */
 import { FlockstepError, boundedText, hasCode, type ErrorCode } from '../../base/errors/errors.ts';
 import type { ClientIdentity, LocalObservation } from '../../base/ports/identity.ts';
@@ -53,7 +54,7 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
    * cause. Default: E_RENDEZVOUS.
    */
   readonly isolatedCode?: ErrorCode;
-  /** See `MemberContext`. */
+  /** True if this master had the job open, was dropped, and is now rejoining. */
   readonly isReturning?: boolean;
   /** Reads user requests, such as `stop`, while the master waits for a view. */
   readonly requests?: {
@@ -61,11 +62,14 @@ export interface EntryContext<O = MembershipOptions, P = ControlPorts> {
     refreshIfDue(ports: ControlPorts): Promise<void>;
     checkNotStopped(ports: ControlPorts): Promise<void>;
   };
-  /** See `RendezvousContext`. */
+  /** Called before this master creates the first view of a run. See `RendezvousContext`. */
   readonly beforeFounding?: (latest: View | null) => Promise<void>;
 }
 
-/** Enters a view and calls `run` as its member. The caller closes the ports (`closePorts`). */
+/**
+ * Enters a view and calls `run` as its member. Afterwards, the caller must close the ports (the
+ * interfaces to files, locks and timers) with `closePorts`.
+ */
 export const enterView = async <O extends MembershipOptions, P extends ControlPorts, T>(
   given: EntryContext<O, P>,
   run: (membership: ViewMembership & { options: O; ports: P }, failure: FirstError) => Promise<T>,
@@ -167,7 +171,8 @@ const createWriteModeControl = (
   new WriteModeControl({
     clock,
     option: options.carrier ?? 'auto',
-    // On a file system that is not local, quick reads may come from a stale cache [P-17].
+    // Read speed influences how the register is written. Fast reads count only on a local file
+    // system, because elsewhere they may come from a stale cache [P-17].
     readsQuickly: () =>
       ports.directory.keepsOwnTime?.() !== false && (ports.readsQuickly?.() ?? true),
     isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
@@ -215,8 +220,9 @@ const probeLocally = async (entry: EntryContext): Promise<LocalLock> => {
   // A signal sent to the process group may have killed the probe processes. That must not be
   // reported as a problem with the mount.
   if (isAskedToStop(control)) throw stoppedEarly();
-  // A joiner whose lock probe failed still attempts its trial proof with root (probation), so that
-  // the members find out about the failure.
+  // A joiner normally gives up here if a probe failed. A failed lock probe is the exception: the
+  // joiner goes on to its trial lock proof with root (probation), so that the members learn of the
+  // failure.
   if (!decodeProofFailure(local.observation.localError).isFromLockProbe)
     checkMayJoin(options, local.observation);
   return local;

@@ -1,4 +1,8 @@
-/** Writes heartbeats independently of the main loop, which may be waiting for something else. */
+/**
+ * Writes heartbeats independently of the main loop, which may be waiting for something else. Each
+ * heartbeat rewrites the master's state file, including its latest message to its peers. Heartbeats
+ * are fast while peers may be waiting for such a message, and slow otherwise.
+ */
 import type { RetryPolicy } from '../../base/async/retry-policy.ts';
 import { HEARTBEAT_MS } from '../../base/records/limits.ts';
 import type { ViewMembership } from '../members/membership.ts';
@@ -13,8 +17,10 @@ import { largeViewBeatMs } from '../members/rules/intervals.ts';
 const SLOW_HEARTBEAT_STATES: ReadonlySet<string> = new Set(['running', 'draining', 'leaving']);
 
 /**
- * Whether the heartbeat may slow down. True during a view's first proof, provided that this master
- * rewrites its state file in place and has no change of write mode (`carrier`) to announce [P-16].
+ * Whether the interval between fast heartbeats may grow. This is allowed only during a view's first
+ * lock proof, and only if this master rewrites its state file in place instead of creating a new
+ * file for each write. It must also have no pending change to the state file's `carrier` field,
+ * through which masters agree on that write mode [P-16].
  */
 const mayBackOff = ({ current, carrierControl }: OwnRegister): boolean => {
   if (current.lifecycle !== 'qualifying' || current.carrier.uses !== 'in-place') return false;

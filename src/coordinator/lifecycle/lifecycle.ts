@@ -66,7 +66,10 @@ export class MasterLifecycle {
   readonly proved: ProvedFiles = emptyProvedFiles();
   private readonly firstMembership: MemberContext;
   private current: LifecycleState;
-  /** The prover of the most recently proved view. */
+  /**
+   * The object that proved the lock in the most recently proved view. It tracks whether that proof
+   * is still valid.
+   */
   private prover: Prover | null = null;
   /**
    * Limits how long a proof that timed out is retried. Null if no proof has timed out since the
@@ -111,7 +114,10 @@ export class MasterLifecycle {
     };
   }
 
-  /** Lets the commands run for as long as no peer can take over their items [P-332]. */
+  /**
+   * Called after this master has written its register. Peers cannot evict it and take over its
+   * items for another `safeForMs`, so its commands are permitted to run for that long [P-332].
+   */
   private renewRunPermit(safeForMs: number): void {
     if (this.silence !== null) return;
     const nowMs = this.firstMembership.ports.clock.now();
@@ -170,8 +176,8 @@ export class MasterLifecycle {
     this.dispatch({ kind: 'entered' });
     const { silence } = this;
     if (silence?.isBetweenViews !== true || !ridesOutOutages(this.firstMembership.options)) return;
-    // This view was read before the master missed its heartbeats, so it does not prove that the
-    // master is still a member.
+    // The master read this view first and missed its heartbeats afterwards, so it may have been
+    // evicted since. It must suspend again, although the view lists it as a member.
     silence.isBetweenViews = false;
     this.suspend(silence.cause);
   }
@@ -274,8 +280,9 @@ export class MasterLifecycle {
   /** Resolves when a result may be published. Rejects if this master has failed. */
   awaitValidProof(beforeCheck: () => void): Promise<void> {
     return this.waitUntil(beforeCheck, () => {
-      // Check this first. If the proof expires just afterwards, the code below suspends the master,
-      // and the end of the suspension wakes this waiter.
+      // Test for a valid proof before testing for expiry. In the opposite order, a proof that
+      // expired between the two tests would leave this waiter blocked without suspending the
+      // master, and it is the end of a suspension that wakes the waiter.
       if (this.hasValidProof) return true;
       if (this.current.stage === 'working' && this.prover?.isProofValid !== true)
         this.suspend(new FlockstepError('E_CONTROL', 'the lock proof expired'));

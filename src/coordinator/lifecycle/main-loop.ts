@@ -40,8 +40,9 @@ const CALL_TURN_MS_MIN = 5;
  */
 const RPC_ONLY_MS = 100;
 /**
- * How long root waits for the votes of the final ballot (see `isLastBallotDue`). A limit is needed
- * because masters of releases that predate `--makes` never vote while stopping.
+ * When a job runs out of items while its time limit is stopping it, root holds one last ballot (see
+ * `isLastBallotDue`). This is how long root waits for the votes. A limit is needed because masters
+ * of older releases (those without `--makes`) never vote while stopping.
  */
 const LAST_BALLOT_MS = 2_000;
 
@@ -74,8 +75,8 @@ export class MainLoop {
   /** True if a wake-up, not the timer, started this iteration. */
   private isWoken = true;
   /**
-   * Detects changes since this iteration read the registers. Null for a master that does not use
-   * calls.
+   * Determines whether anything other than RPC traffic has changed since this iteration read the
+   * registers. Null for a master that does not use calls.
    */
   private news: WakeupFilter | null = null;
   /** Settles once this member's latest wake-up file has been created. */
@@ -201,14 +202,18 @@ export class MainLoop {
     });
   }
 
-  /** Polls only when due, because a busy master is mostly woken by its own commands. */
+  /**
+   * Reads the peers' registers if a poll is due. Not every iteration needs one, because a busy
+   * master is mostly woken by its own commands rather than by its peers.
+   */
   private async pollPeers(): Promise<void> {
     const { membership, lifecycle, hasCalls } = this.context;
     const { peers, ports, options } = membership;
     const now = ports.clock.now();
     this.updateBackoff(now);
-    // Calls from this master to itself also wake the loop, and should not trigger extra reads from
-    // the file server.
+    // A master that is woken while waiting for its peers polls ahead of schedule. It does not if
+    // reads are slow and calls are in progress: its calls to itself also wake the loop, and each
+    // would cause extra reads from the file server.
     const isEarlyPoll =
       this.isWoken &&
       this.isWaitingForPeers &&
@@ -288,8 +293,8 @@ export class MainLoop {
     if (this.quiescence.prepared || renewal?.inFlight === true) return false;
     if (membership.rank !== 0) {
       const root = peers.frame(0);
-      // If root exits without a stop request, the other members do not follow it. They stop in the
-      // next view instead.
+      // Follow root only if it is exiting because the whole job was asked to stop. If root exits
+      // for another reason, this member stays in the loop and completes the stop in the next view.
       return root?.lifecycle === 'stopping' && root.stop !== null;
     }
     return peers.ranks.every((rank) => {

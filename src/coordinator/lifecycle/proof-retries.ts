@@ -26,8 +26,9 @@ export class ProofRetries {
   }
 
   static untilOutageTimeout(timeoutMs: number, cause: FlockstepError): ProofRetries {
-    // A master that has taken part in later views was not actually evicted, so do not report
-    // E_EVICTED.
+    // The retries may have started because this master suspected that it had been evicted
+    // (E_EVICTED). It can only use up its retries by taking part in later views, which disproves
+    // that suspicion, so report E_CONTROL instead.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
     const suffix = `; no proof succeeded within --outage-timeout (${formatCompactDuration(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });

@@ -4,11 +4,11 @@
  * only a new view and the evidence of its proofs, and never touches the ledger.
  *
  * Guarantee: `runQualification` never rejects, and all masters that are not interrupted exit with
- * the same code [P-121]: 0 if verified, 1 if there is only one client, 65 for any failure after the
- * masters have found each other, and 75 for a timeout without a lock failure.
+ * the same code [P-121]: 0 if verified, 1 if there is only one client, 75 for a timeout without a
+ * lock failure, and 65 for any other failure after the masters have found each other.
  *
- * A master that loses contact during the final barrier may not find out that the others completed
- * it.
+ * There is one exception. The masters wait for each other at a final barrier, and a master that
+ * loses contact there may fail although the others succeed.
  */
 import { FlockstepError, isFlockstepError, messageOf, hasCode } from '../../base/errors/errors.ts';
 import { qualificationDigest } from '../members/rules/configuration.ts';
@@ -61,7 +61,7 @@ export interface GenerationSummary {
 export interface QualificationSummary {
   readonly epoch: string;
   readonly view: number;
-  /** True if the directory already had an epoch. */
+  /** True if the directory was already in use, and so already had an epoch (a job id). */
   readonly resumed: boolean;
   /** The result of the last generation. */
   readonly result: ProofResult;
@@ -193,8 +193,9 @@ class QualificationRun {
   }
 
   /**
-   * Reports any failure after the masters have met as "not qualified", so that they all exit with
-   * the same code.
+   * Shuts down after a failure. Once the masters have found each other, failures are reported as
+   * "not qualified", so that all masters exit with the same code. Interruptions, timeouts and
+   * internal errors keep their own codes.
    */
   private async fail(): Promise<QualificationOutcome> {
     const { membership, failure, prover } = this;

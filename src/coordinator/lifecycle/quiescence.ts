@@ -1,7 +1,7 @@
 /**
- * Performs the I/O for rules/quiescence.ts, by which the masters agree that no work is left. Root
- * opens a ballot and its peers vote, each through its register (its state file). A master's ledger
- * transactions are frozen while a ballot is open.
+ * Performs the I/O for quiescence (rules/quiescence.ts), the two-phase commit by which the masters
+ * agree that no work is left. Root opens a ballot and its peers vote, each through its register
+ * (its state file). While a ballot is open, a master is frozen: it writes no ledger transactions.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import {

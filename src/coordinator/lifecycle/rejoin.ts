@@ -2,10 +2,11 @@
  * Lets a master that was dropped from the view rejoin as a new incarnation, that is, under a new
  * random id [P-198].
  *
- * Guarantee: a returning master never restarts the job. It creates a view of its own only if all
- * other members of its run have vanished, or if it still has results to check, and it then
- * continues with their selection. It gives up after several consecutive incarnations that finish no
- * item.
+ * Guarantee: a returning master never restarts the job. It normally joins the remaining members. It
+ * continues alone, with the same selection of items, in only two cases: the other members of its
+ * run have all disappeared, or they have finished the job but this master still has results to
+ * check (see `reopensFinishedJob`). It gives up after several consecutive incarnations that finish
+ * no item.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { LedgerCounts } from '../../base/records/items/item.ts';
@@ -25,7 +26,11 @@ import type { MemberWork } from './work.ts';
 export interface MemberEntry extends EntryContext<MemberContext['options'], MemberPorts> {
   /** Creates the job runner for each incarnation. */
   readonly workOf: (membership: MemberContext, lifecycle: MasterLifecycle) => MemberWork;
-  /** Called if the others have finished the job. True if this master still has results to check. */
+  /**
+   * Called if the others have finished the job. Returns true if this master must reopen the job to
+   * check results, because commands that it was running when it was dropped may have overwritten
+   * their output.
+   */
   readonly reopensFinishedJob?: () => boolean;
   /** Whether the last run of this job ended before it had listed all its inputs. */
   readonly lacksInputs?: (epoch: string) => Promise<boolean>;
@@ -37,7 +42,10 @@ export interface MemberEntry extends EntryContext<MemberContext['options'], Memb
  */
 const FUTILE_INCARNATIONS_MAX = 4;
 
-/** A returning master reports these errors instead of its eviction, because they are more specific. */
+/**
+ * If rejoining fails with one of these errors, the master reports that error instead of its
+ * eviction, because it is more specific.
+ */
 const OWN_CAUSES: ReadonlySet<string> = new Set(['E_NOT_QUALIFIED', 'E_INVARIANT', 'E_RECORD']);
 
 const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
@@ -47,7 +55,10 @@ const runIncarnation = (entry: MemberEntry): Promise<MasterOutcome> =>
     ).run(),
   );
 
-/** True if a view has dropped the master, either as a member or before it noticed its admission. */
+/**
+ * True if a view has dropped the master. This includes a joiner that was admitted and then dropped
+ * before it noticed the admission.
+ */
 const wasDropped = ({ error, othersGoOn }: MasterOutcome): boolean =>
   error?.code === 'E_EVICTED' && othersGoOn === true;
 
@@ -133,7 +144,11 @@ const rejoin = async (
   return error.message;
 };
 
-/** An incarnation that never worked must not count its predecessor's items as its own. */
+/**
+ * Clears the statistics of a summary that is reused for an incarnation that was dropped before it
+ * started work. Otherwise the previous incarnation's finished items would count as progress by this
+ * one.
+ */
 const withoutStatistics = ({ summary }: MasterOutcome): MasterOutcome['summary'] =>
   summary && { ...summary, statistics: [] };
 

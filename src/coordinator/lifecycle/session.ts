@@ -240,8 +240,9 @@ const nextMembership = async (
 };
 
 /**
- * Adapts this master's published work status for the next view. The item counts of its shards are
- * dropped, because the shards get new owners and would otherwise be counted twice.
+ * Adapts this master's published work status for the next view. The status includes item counts for
+ * the shards that this master owns. These are dropped, because the next view reassigns the shards,
+ * and their items would otherwise be counted for both the old and the new owner.
  */
 const workForNextView = (
   { home: _, totals: __, ...work }: NonNullable<Frame['work']>,

@@ -1,7 +1,8 @@
 /**
- * Runs a master for the duration of one view: proves the lock with the view's members, opens the
- * job, and runs the main loop until the job ends or the view changes. Masters communicate through
- * registers (one state file each), and synchronize in exchanges (barriers that also carry data).
+ * Runs a master for the duration of one view. It first opens the view, by proving the lock with the
+ * view's members and opening the job. It then runs the main loop until the job ends or the view
+ * changes. Masters communicate through registers (one state file each), and synchronize in
+ * exchanges (barriers that also carry data).
  *
  * Guarantee: no work relies on a view until all its members have proved the lock in it, and nothing
  * is published after that proof expires. The exchanges of a superseded view are interrupted and
@@ -191,8 +192,9 @@ export class ViewRun {
     const stop = new AbortController();
     const monitoring = this.change === null ? null : this.monitorWhileOpening(stop.signal);
     const { peers, ports } = this.membership;
-    // While opening, a peer waits only for root, so it watches only root's register. If the master
-    // uses calls, `Partners` decides what to watch instead.
+    // While the view opens, a peer waits only for root, so it requests change notifications only
+    // for root's register. If the master uses RPCs, the RPC layer (`Partners`) manages these
+    // notifications instead.
     const root = this.lifecycle.partners === null ? peers.root : null;
     if (root !== null) ports.wakeup.follow?.([root.incarnation], { othersToo: false });
     try {
@@ -222,8 +224,9 @@ export class ViewRun {
         this.move(await this.monitor.check({ opening: this.lifecycle.state.stage === 'opening' }));
         const elapsedMs = ports.clock.now() - checkedAtMs;
         checkedAtMs += elapsedMs;
-        // Cap the elapsed time. A longer gap means that a file operation hung, which has its own
-        // deadline, or that this process was stopped.
+        // Charge the elapsed time against the limit for retrying the proof, but at most
+        // `OUTAGE_MS_MIN` per iteration. A longer gap was not spent on the proof: either a file
+        // operation hung, which has its own deadline, or this process was stopped.
         this.lifecycle.checkRetries(Math.min(elapsedMs, OUTAGE_MS_MIN));
       } catch (error) {
         this.lifecycle.fatal(error);
@@ -240,7 +243,8 @@ export class ViewRun {
   /** Polls the registers that have not been read recently, for example by an exchange. */
   private async pollUnread(pauseMs: number): Promise<void> {
     const { peers, ports, options } = this.membership;
-    // Heartbeats are never written more often than this, so extra reads would only load the server.
+    // If reads are slow, skip registers that were read within the last `HEARTBEAT_MS`. Heartbeats
+    // are never written more often than that, so extra reads would only load the server.
     const freshMs = ports.readsQuickly?.() === false ? HEARTBEAT_MS : 0;
     const sinceMs = ports.clock.now() - Math.max(freshMs, pauseMs / 2);
     const silentMs = options.memberTtlMs / 4;
@@ -275,7 +279,9 @@ export class ViewRun {
     lifecycle.dispatch({ kind: 'halted' });
     if (isFounded)
       await agree({ exchange, rank, failure }, 'start', async () => {
-        // An interruption is not a failure of this step; it also ends the exchange that follows.
+        // If the wait is interrupted, for example by a view change, do not report that as this
+        // master's failure to start. The same interruption ends the exchange that `agree` performs
+        // next.
         const interrupted = this.interruption.promise.catch(handledElsewhere);
         await Promise.race([work.ready(), interrupted]);
         return null;
@@ -311,7 +317,9 @@ export class ViewRun {
     const error = isFlockstepError(cause)
       ? cause
       : new FlockstepError('E_CONTROL', messageOf(cause));
-    // In a large view only root knows whether all members are alive; the others expect a change.
+    // A view change is expected if any member is silent. In a view with many members, a non-root
+    // master may be polling only root. It then cannot rule out a silent member, and assumes that
+    // there is one.
     const expectsViewChange = near.length < peers.ranks.length || near.some(isSilent);
     lifecycle.suspendUnopened(error, expectsViewChange, this.prover.firstProofMs);
     while (this.isCurrent && lifecycle.failure.error === null) {
@@ -374,8 +382,9 @@ export class ViewRun {
   private rpcPollIntervals(work: ViewWork): MailPolling {
     const { membership, lifecycle } = this;
     const { pollMs } = memberIntervalsOf(membership);
-    // An outside caller normally alerts root by creating a wake-up file. While the job is stopping,
-    // root polls for calls instead.
+    // Root normally checks only rarely for calls from outside the view, and such a caller gets its
+    // attention by creating a wake-up file. Root checks frequently after finding such a file, when
+    // the job runner expects a call, and while the job is stopping.
     const mayBeCalled =
       this.change?.expectsNews === true ||
       work.polling.expectsCall ||

@@ -31,8 +31,9 @@ export class WakeupFilter {
   }
 
   /**
-   * Whether nothing but RPC traffic has changed. Rereads the registers reported as modified,
-   * because the RPC layer reads them only while it has a waiter.
+   * Whether nothing but RPC traffic has changed since the snapshot. First rereads the registers for
+   * which a change notification has arrived. The RPC layer may not have read them, because it does
+   * so only while it is waiting for a message.
    */
   findsOnlyRpcTraffic(): boolean {
     const { partners, wakeups, frames } = this;

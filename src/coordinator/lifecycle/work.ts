@@ -17,8 +17,8 @@ import type { RootValues } from '../members/agreement.ts';
 import type { BallotWork } from './quiescence.ts';
 
 /**
- * The work of a master from joining to exiting. A master that rejoins gets a new instance. Within
- * each group, the methods are listed in call order.
+ * The work of a master from joining to exiting. A master that rejoins gets a new instance. Related
+ * methods are grouped together, and listed in the order in which they are called.
  */
 export interface MemberWork {
   /** True if nothing is in progress, so that the master may leave. */
@@ -43,8 +43,8 @@ export interface MemberWork {
   begin(): void;
   inView(parts: ViewParts): ViewWork;
   /**
-   * Called when a view ends. Returns whether this master's inputs still count as added to the
-   * ledger in the next view.
+   * Called when a view ends. Returns the `imported` flag that this master publishes in the next
+   * view: true if it has no inputs left to add to the ledger.
    */
   leaveView(next: View): boolean;
 
@@ -74,7 +74,10 @@ export interface ViewParts {
   readonly renewal: Renewal | null;
   /** Null if membership is fixed [P-183]. */
   readonly change: ViewChange | null;
-  /** True if a caller has sent requests through mailbox files, as processes outside the view do. */
+  /**
+   * True if a caller has sent RPC requests as separate files (a mailbox). Processes that are not
+   * members of the view make their calls this way.
+   */
   readonly hasMailboxes: () => boolean;
 }
 

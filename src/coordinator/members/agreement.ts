@@ -1,6 +1,7 @@
 /**
  * A barrier at which each master reports whether its part of a common step succeeded, so that the
- * step succeeds on all masters or on none. The lowest failing rank supplies the error code.
+ * step succeeds on all masters or on none. A master whose own part succeeded reports the error of
+ * the lowest rank that failed.
  */
 import {
   FlockstepError,

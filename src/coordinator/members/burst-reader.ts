@@ -24,9 +24,10 @@ import { capacityOf, decodeLine } from './rules/register.ts';
  */
 const BURST_FRAMES_MIN = 3;
 /**
- * The number of frames that makes a burst long. Direct reads pay off only from here on, because the
- * client's cache must fetch the whole register again after a burst. Until then, this master does
- * not switch to burst writes, which transfer extra bytes.
+ * The number of frames after which a burst counts as long. During a long burst, this master also
+ * writes its own register in a way that suits its peers' direct reads, but transfers extra bytes. A
+ * shorter burst does not justify that: direct reads save too little to offset refilling the file
+ * system client's cache with the whole register afterwards.
  */
 const LONG_BURST_FRAMES_MIN = BURST_FRAMES_MIN + 2;
 /** A pause of this length ends a burst. It is a quarter of the shortest allowed member TTL. */
@@ -38,11 +39,14 @@ const REOPEN_MS = 2_000;
  * keep polling.
  */
 const QUICK_POLL_MS = 100;
-/** How much longer than its predecessors a frame may be and still be read directly. */
+/**
+ * A direct read fetches the length of the burst's longest frame so far, plus this margin. A frame
+ * that is longer still needs a normal poll.
+ */
 const GROWTH_BYTES = 512;
 /**
- * After this many polls without a new frame, each poll first reads only the old frame's digest, and
- * stops there if it is unchanged.
+ * After this many polls without a new frame, polls become cheaper. They first read only the digest
+ * of the old frame that the next write will overwrite, and stop there if it is unchanged.
  */
 const EMPTY_POLLS_MAX = 4;
 /**

@@ -13,7 +13,10 @@ import {
 } from './roster-reader.ts';
 import { largeViewBeatMs, nextPollMs, type MemberIntervals } from './rules/intervals.ts';
 
-/** The minimum number of polls within any timeout that the other masters apply to a candidate. */
+/**
+ * A candidate polls at least this many times per member TTL or proof timeout, whichever is shorter,
+ * so that the other masters do not time out waiting for it.
+ */
 const POLLS_PER_TIMEOUT = 16;
 /** A heartbeat is due after this fraction of its interval, to allow for timers that fire early. */
 const BEAT_DUE_SHARE = 0.8;

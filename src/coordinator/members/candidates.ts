@@ -1,11 +1,13 @@
 /**
  * Root's tracking of candidates: masters that want to join the current view [P-177]. A candidate
  * announces itself with a record in the roster directory, and then communicates through its
- * register (its state file). It is identified by its incarnation, a random id.
+ * register (its state file, in which every write has a sequence number). It is identified by its
+ * incarnation, a random id.
  *
- * Guarantee: a candidate counts as live only after it has echoed a sequence number that root wrote
- * after discovering it, so the files of a dead process never count. An unreadable roster record or
- * register blocks nothing: it is logged and retried with backoff.
+ * Guarantee: the files of a dead process are never mistaken for a live candidate. After discovering
+ * a candidate, root writes its own register, and the candidate counts as live only once it echoes
+ * that write's sequence number or a later one. An unreadable roster record or register blocks
+ * nothing: it is logged and retried with backoff.
  *
  * A candidate may die before the new view is created, in which case the view changes again.
  */
@@ -51,8 +53,9 @@ interface Candidate {
 }
 
 /**
- * The members of all earlier views. A dropped incarnation never returns [P-171], so root must not
- * admit one of them, even if it was stalled for its whole membership and still asks to join.
+ * The members of all earlier views. A dropped incarnation must never be admitted again [P-171]. It
+ * may still look like a candidate: a master that stalls while asking to join can be admitted and
+ * dropped without noticing either.
  *
  * Guarantee: once `load` returns true, every readable earlier view has been read. A view that stays
  * unreadable is logged and skipped.
@@ -183,7 +186,8 @@ export class Candidates {
       names = this.ports.directory.listFresh(layout.roster(this.view.run)) ?? [];
     } catch (error) {
       ignoreFailure(error);
-      // If the directory is really failing, the next heartbeat reports it.
+      // A warning is enough. If the file system keeps failing, this master's heartbeat writes fail
+      // too, and report the error.
       return this.ports.log.warn(
         { error: messageOf(error) },
         'cannot list the joining masters yet',
@@ -202,8 +206,8 @@ export class Candidates {
   }
 
   /**
-   * Removes invitations to a joiner's trial proof that are left over from earlier views, as happens
-   * if root dies during the trial.
+   * Removes invitations left over from earlier views. An invitation is a file with which root asks
+   * a candidate to run a trial lock proof. It stays behind if root dies during that proof.
    */
   private removeOldInvitations(names: readonly string[]): void {
     const { run, view } = this.view;

@@ -76,8 +76,8 @@ export type MasterEvent =
       /** Number of different commands that these items ran with; `before` is the latest. */
       readonly commands?: number;
       /**
-       * If the limits or accepted exit statuses have changed, describes the effect on the first few
-       * items.
+       * If the limits or accepted exit statuses have changed, describes the first few items whose
+       * stored results conflict with the new settings.
        */
       readonly misfits?: readonly string[];
       /** Set if all of these items failed. */
@@ -163,7 +163,10 @@ export type MasterEvent =
  */
 export interface QuiescenceProof {
   readonly token: string;
-  /** Digest of the ledger positions on which every vote agreed. */
+  /**
+   * A digest of `positions`, the last transaction number in each shard of the ledger. All masters
+   * agreed on it.
+   */
   readonly ledger: string;
   readonly positions: readonly number[];
   readonly votes: number;

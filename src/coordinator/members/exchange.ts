@@ -3,8 +3,9 @@
  * its register (its state file). Root collects the messages and writes them, or a failure, to its
  * own register as the decision, which the peers then read [P-30].
  *
- * All phases of a proof share one absolute deadline. Every wait polls at least once, even after the
- * deadline [P-32]. The last decision stays in root's register for late readers [P-34].
+ * The lock proof consists of such phases, which all share one absolute deadline. Every wait polls
+ * at least once, even after the deadline [P-32]. The last decision stays in root's register for
+ * late readers [P-34].
  */
 import { boundedText } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -35,12 +36,16 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
   /** Whether a peer's failure with this code ends the exchange. By default every failure does. */
   readonly countsFailure?: (code: string) => boolean;
   /**
-   * For background exchanges: the minimum sleep between polls, as a fraction of the time left until
-   * the deadline. Sleeps therefore shrink as the deadline nears, and leave time for later phases.
-   * By default, polling starts as fast as possible.
+   * Slows down polling in an exchange that runs while work continues. It is the minimum sleep
+   * between polls, as a fraction of the time left until the deadline. Sleeps therefore shrink as
+   * the deadline nears, and leave time for later phases. By default, polling starts as fast as
+   * possible.
    */
   readonly sleepFraction?: number;
-  /** The sleep between polls in a large view. */
+  /**
+   * The minimum sleep between polls, which limits the load on the server if the view has many
+   * members.
+   */
   readonly largeViewPollMs?: number;
 }
 
@@ -49,8 +54,8 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
  */
 const QUICK_POLL_MS = 5;
 /**
- * Caps the estimated duration of a write. A longer write was probably a stall, and does not predict
- * the next one.
+ * A peer estimates how long root will take to write its decision from the duration of its own
+ * write. This caps the estimate, because a longer write was probably a one-off stall.
  */
 const WRITE_MS_MAX = 50;
 
@@ -83,7 +88,8 @@ const pollUntil = async <T>(
     const bounds = { leastMs: Math.max(largeViewPollMs, leftMs * share), mostMs: leftMs };
     return wakeup.idle(now + nextPollMs(now - beganMs, bounds));
   };
-  // The other masters sleep too, so a poll right after this master's write would find nothing.
+  // In a slowly polled exchange, sleep before the first poll. The other masters also poll slowly,
+  // so they cannot have responded yet.
   if (sleepFraction !== undefined) await sleep(sleepFraction);
   for (let attempt = 0; ; attempt++) {
     await prepare?.();
@@ -107,8 +113,8 @@ const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
 };
 
 /**
- * Root's decision carries only a message, so the error code is read from the failed peer's
- * register.
+ * Builds the result of a phase that root has declared failed. Root's decision carries only the
+ * error text, so the error code is read from the failed peer's register.
  */
 const failedDecision = (context: ExchangeContext, error: string): Failed => {
   const isTimeout = decodeProofFailure(error).kind === 'timeout';
@@ -233,7 +239,8 @@ const exchangeAsPeer = async (
   context.own.update({ contribution: { ...key, payload: { ...payload }, ahead: [] } });
   const beganMs = clock.now();
   context.own.flush();
-  // Root needs about as long to write its answer, so polling any earlier would find nothing.
+  // Root will need about as long to write its decision as this master needed to write its message,
+  // so wait that long before the first poll.
   const writeMs = Math.min(clock.now() - beganMs, WRITE_MS_MAX);
   if (context.sleepFraction === undefined && writeMs > QUICK_POLL_MS)
     await wakeup.idle(Math.min(deadlineMs, clock.now() + writeMs));

@@ -7,8 +7,8 @@ import { withRetry } from '../../base/async/retry-policy.ts';
 import { layout } from '../../base/records/layout.ts';
 
 /**
- * Removes a master's frame files, if any. Readers look for these files only after reading the
- * master's main state file, its register.
+ * Removes a master's frame files, if any. It is safe to do so once the master's main state file
+ * (its register) has been removed, because readers find the frame files only through the register.
  */
 export const removeFrameFiles = async (
   directory: SharedDirectory,

@@ -21,7 +21,10 @@ export const memberIntervalsOf = ({
   readonly ports: Pick<ControlPorts, 'readsQuickly'>;
 }): MemberIntervals => memberIntervalsFor(options.memberTtlMs, ports.readsQuickly?.() ?? true);
 
-/** The minimum poll interval in a large view whose reads reach a server; otherwise 0. */
+/**
+ * The minimum poll interval, which keeps a view with many members from overloading the file server.
+ * It is 0 if the view is small or reads are served locally.
+ */
 export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number =>
   ports.readsQuickly?.() === true ? 0 : pollMsForViewSize(view.members.length, rank);
 
@@ -34,14 +37,18 @@ const GONE_MS_MIN = 3_000;
 const goneMs = (memberTtlMs: number): number =>
   Math.max(GONE_MS_MIN, 1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000);
 
-/** The time until a silent member reaches the next of the two thresholds in `isLost`. */
+/**
+ * The time until a silent member next reaches a timeout at which it may count as lost: either the
+ * short timeout for a process that has disappeared, or the member TTL.
+ */
 export const untilLostMs = (silentMs: number, memberTtlMs: number): number =>
   Math.min(...[goneMs(memberTtlMs), memberTtlMs].filter((ms) => ms >= silentMs)) - silentMs;
 
 /**
- * True if a member counts as lost [P-172]. The timeout is shorter if it ran on this host and its
- * process has disappeared. It must still have missed a heartbeat, because it may be running in
- * another container, where its pid is not visible.
+ * True if a member counts as lost [P-172]. That normally takes the member TTL. A shorter timeout
+ * applies if the member ran on this host and its pid no longer exists (`isMissing`). A missing pid
+ * alone is not enough, because the member may be running in another container, where its pid is not
+ * visible.
  */
 export const isLost = (
   silentMs: number,

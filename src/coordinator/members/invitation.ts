@@ -10,7 +10,8 @@ import { layout } from '../../base/records/layout.ts';
 export interface Invitation {
   readonly candidate: string;
   /**
-   * The id of this probation. It appears in the names of root's message file and of the lock files.
+   * The id of this probation. It is part of the names of the probation's other files: its lock
+   * files, and the file to which root writes its proof messages.
    */
   readonly id: string;
   readonly view: number;

@@ -22,8 +22,8 @@ export class LockChoice {
   }
 
   /**
-   * Adopts the lock type of a successful proof. A proof on a single client verifies nothing, so
-   * `auto` stays undecided until a second client joins.
+   * Adopts the lock type of a successful proof. A flock proof on a single client verifies nothing,
+   * so in that case an 'auto' preference is kept until a second client joins.
    */
   adopt(kind: LockKind, isVerified: boolean): void {
     this.kind = kind;

@@ -28,18 +28,18 @@ import type { LockChoice } from './lock-choice.ts';
 
 export interface MemberControl {
   /**
-   * Aborting stops the job: all masters finish their running commands, start no more and exit with
-   * 75.
+   * Aborting this signal stops the job: all masters finish their running commands, start no more
+   * and exit with status 75.
    */
   readonly drain: AbortSignal;
   /**
-   * Aborting makes only this master finish its running commands and exit with 75; the others
-   * continue.
+   * Aborting this signal makes only this master finish its running commands and exit with status
+   * 75; the others continue.
    */
   readonly leave?: AbortSignal;
   /**
-   * Aborting kills the running commands, then acts like `drain`, or like `leave` if only that was
-   * requested.
+   * Aborting this signal kills the running commands and stops the whole job. If `leave` has been
+   * aborted and `drain` has not, only this master kills its commands and exits.
    */
   readonly now: AbortSignal;
   /**
@@ -67,7 +67,10 @@ export interface ViewMembership {
   readonly view: View;
   readonly rank: number;
   readonly resumed: boolean;
-  /** The local observations that this master contributes to a proof. */
+  /**
+   * This master's client identity and the results of its local file system probes, which it
+   * contributes to each lock proof.
+   */
   readonly observation: LocalObservation;
   readonly lock: LockChoice;
   readonly startedAtMs: number;
@@ -171,7 +174,8 @@ export const recordAbort = (
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {
-      // Do not log an error with the same code as the cause, which has already been published.
+      // The write may fail for the same reason that the master is failing, such as a full disk.
+      // That error has already been published, so do not log it again.
       if (!hasCode(error, cause.code)) throw error;
     }
   });

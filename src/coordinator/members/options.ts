@@ -23,7 +23,10 @@ export interface MembershipOptions {
    * none. With `anyRun`, it joins them even if their `run` differs.
    */
   readonly join?: { readonly anyRun: boolean };
-  /** A lost master ends the run on all masters (75), instead of being evicted [P-183]. */
+  /**
+   * If true, losing a master ends the run on all masters with exit status 75. By default, the
+   * others evict it and continue [P-183].
+   */
   readonly failFast?: boolean;
   /**
    * How a master publishes its state to the others: by rewriting one file, by writing new files, or both.
@@ -48,8 +51,8 @@ export interface MembershipOptions {
   /** Delays each renewal by up to this fraction of the interval, from 0 to 0.5. Default: 0.1. */
   readonly renewJitter: number;
   /**
-   * Makes every client hold a lock in each renewal. By default, more than 64 clients take turns
-   * [P-87].
+   * Makes every client hold a lock in each renewal. By default, if there are more than 64 clients,
+   * they take turns across renewals [P-87].
    */
   readonly renewWhole?: boolean;
 }

@@ -21,12 +21,14 @@ export const prefetchRegisters = async (
 ): Promise<void> => {
   if (registers.length < 2) return;
   const slowestMs = Math.max(...registers.map(({ readMs }) => readMs));
-  // The read time is unknown before the first poll.
+  // The read time is unknown before the first poll. If there are many registers, assume that it is
+  // slow.
   const isUnknown =
     registers.length > MASTERS_INLINE_MAX && registers.every(({ frame }) => frame === null);
   if (!isUnknown && !isSequentialTooSlow(registers.length, slowestMs)) return;
   const beganMs = clock.now();
-  // The poll reads the first register itself, which keeps the measured read time current.
+  // Do not prefetch the first register. The poll then reads and times it, which keeps `readMs` up
+  // to date for the next decision.
   const files = registers.slice(1).map(({ file }) => file);
   const read = await directory.readTogether?.(files, REGISTER_BYTES_MAX);
   for (const register of registers) {

@@ -33,8 +33,9 @@ const FRAME_FILE_NAME = /^[1-9][0-9]{0,15}\.json$/;
 const FRAME_FILES_MAX = 512;
 
 /**
- * In a large view with a silent root, each member first polls only this many of the members ranked
- * just before it [P-186].
+ * Limits the reads when root goes silent in a view with many members (a large view). Each member
+ * first polls only this many of the members ranked just before it, and polls all members only if
+ * those are dead too [P-186].
  */
 const PREDECESSORS = 3;
 
@@ -238,7 +239,8 @@ export class PeerRegister {
       this.frame = frame;
       this.moves += 1;
       this.movedAt = this.clock.now();
-      // A valid new frame in either write mode makes corruption in the other one harmless for now.
+      // Reset the corruption timer. As long as valid frames keep arriving, for example as frame
+      // files, a corrupt register file is harmless.
       this.damagedSinceMs = null;
     }
     return true;
@@ -424,7 +426,9 @@ export class Peers {
     const others = this.ranks.filter((rank) => rank !== 0);
     for (const rank of others) this.get(rank).poll();
     if (this.allSinceMs !== null) return;
-    // A change found now may be arbitrarily old, so only later ones prove that a member is alive.
+    // These members were not being polled, so a new frame found just now may have been written long
+    // ago. Start their silence timers now, and count only later frames as proof that they are
+    // alive.
     for (const rank of others) this.get(rank).restartClock();
     this.allSinceMs = Math.max(now, ...others.map((rank) => this.get(rank).movedAt));
   }

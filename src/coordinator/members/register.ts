@@ -102,7 +102,10 @@ export class OwnRegister {
   private flushScheduled = false;
   private isNextInBurst = false;
   private closed = false;
-  /** The announcer of each of this master's RPC endpoints. */
+  /**
+   * The announcers that contribute to the frame's `calls` field, by name. Each RPC endpoint (an
+   * address at which this master sends and receives calls) has one.
+   */
   private readonly announcers = new Map<string, CallAnnouncer>();
   private readonly line: Buffer;
   /** When the last successful write began, on this master's clock. */
@@ -197,8 +200,8 @@ export class OwnRegister {
   }
 
   /**
-   * Collects write mode measurements of the peers' registers. Null if registers are written only in
-   * place.
+   * The object that chooses the write mode, based on how quickly each mode's writes become visible.
+   * Null if this register is written only in place.
    */
   get carrierControl(): WriteModeControl | null {
     return this.options.writeMode?.control ?? null;
@@ -221,9 +224,10 @@ export class OwnRegister {
   }
 
   /**
-   * Divides the space among this master's endpoints. Each takes at most half of what is left,
-   * except the last, which may take all of it. The endpoint addressed by member id sorts after the
-   * one addressed by rank, because it has the most traffic.
+   * Builds the `calls` field, dividing `roomBytes` among the announcers. They are called in
+   * descending order of name. Each may use at most half of the remaining space, except the last,
+   * which may use all of it. This order puts the endpoint named after the member's id, which has
+   * the most traffic, after the endpoint named `rank-N`.
    */
   private announceCalls(roomBytes: number): string {
     const announcers = [...this.announcers].toSorted(([a], [b]) => (a < b ? 1 : -1));
@@ -238,8 +242,9 @@ export class OwnRegister {
   }
 
   /**
-   * True if the patched state, without the optional work status, fits in the space that is not
-   * reserved for calls.
+   * True if the patched state fits in the part of the register that is not reserved for calls. The
+   * details for status displays (`work.shown`) are not counted, because a write drops them if
+   * necessary.
    */
   fits(patch: Partial<FrameState>): boolean {
     const { callRoomBytes = 0 } = this.options;
@@ -257,16 +262,18 @@ export class OwnRegister {
     this.checkSilence();
     const beganAtMs = this.options.clock.now();
     const goesInPlace = this.goesInPlace(beganAtMs);
-    // In-place writes must alternate between the file's two lines [P-10], even if the frames in
-    // between went only to frame files.
+    // The file has two lines, and frame n is written to line n mod 2. In-place writes must
+    // alternate between the lines, so that a torn write leaves the previous frame intact [P-10]. If
+    // the frames in between went only to frame files, this may require skipping a sequence number.
     const isSameLine = goesInPlace && (this.sequence + 1 - this.inPlace.sequence) % 2 === 0;
     const sequence = this.sequence + (isSameLine ? 2 : 1);
     const line =
       this.encodeWithCalls(this.state, sequence) ??
       this.encodeWithCalls(withoutWorkStatus(this.state), sequence) ??
       this.encode(withShortTexts(this.state), sequence, this.line) ??
-      // As a last resort, drop root's barrier decision so that the heartbeat continues. By now, the
-      // peers have either read it or timed out.
+      // As a last resort, drop `decision`, the outcome of the last barrier that this master
+      // published as root, so that the heartbeat continues. By now, the peers have either read it
+      // or timed out.
       this.encode({ ...withShortTexts(this.state), decision: null }, sequence, this.line);
     invariant(line !== null, 'a frame with short texts fits its register');
     // A failed write also consumes its number, because readers may have seen it.
@@ -286,7 +293,8 @@ export class OwnRegister {
     this.announced = this.state.carrier.uses;
     this.failure = null;
     this.failures = 0;
-    // A write that began in time may have reached the server after an eviction.
+    // Check for silence again before telling the listener that it is safe to continue. The write
+    // started in time, but may have hung and reached the server only after this master was evicted.
     const isPermitting = this.silenceListener?.onWritten !== undefined;
     if (isPermitting) this.checkSilence();
     this.writtenAtMs = Math.max(this.writtenAtMs, beganAtMs);

@@ -43,8 +43,9 @@ export interface Joined {
 
 const announce = async (context: RendezvousContext): Promise<Roster> => {
   const { directory, roster, own } = context;
-  // The very first write must already announce the write mode (whether updates rewrite this file or
-  // go to new files), because some clients cache a file's first contents forever [P-15].
+  // Use `beat`, so that the register's very first write announces its write mode: whether later
+  // updates rewrite this file or go to new files. Some clients cache a file's first contents
+  // forever, and would otherwise never learn where to find the updates [P-15].
   own.beat();
   own.flush();
   await directory.makeContainers([layout.roster(roster.run)]);
@@ -97,8 +98,9 @@ const propose = async (
 
 /**
  * Removes the files of the previous view's members, which would otherwise pile up with every
- * resume. The register of a master that was killed while stopping is retained, because the ledger
- * still needs it [P-136].
+ * resume. The register of a master that was killed while stopping is retained. It is the evidence
+ * that the master's running items were interrupted by a stop, so the ledger does not count the
+ * master's death against them [P-136].
  */
 const sweepPrevious = async (
   directory: SharedDirectory,
@@ -175,7 +177,9 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     checkStopped(context);
     if (polledAtMs >= deadline) throw timeoutError(context, why + reader.startedText);
     await polling.sleep(reader);
-    // These waits have their own bounds, so they do not count towards the join timeout [P-19].
+    // Pause the join timeout while waiting for a previous member to time out, for the members to
+    // finish a lock proof, or for a joiner's trial proof with root (probation). Each of these waits
+    // has its own time limit [P-19].
     if (decision.untilGone === true || reader.isOpening || probation.isAwaited)
       deadline += clock.now() - turnAtMs;
   }

@@ -1,11 +1,13 @@
 /**
- * Reads the shared state that a candidate (a master waiting to enter a view) needs in order to find
- * the other masters: the latest view, the records with which masters announce themselves in the
- * run's roster directory, and their registers (state files).
+ * Reads the shared state that a candidate (a master waiting to enter a view) needs for the
+ * rendezvous, in which it finds the other masters. That state consists of the latest view, the
+ * records with which masters announce themselves in the run's roster directory, and their registers
+ * (state files).
  *
- * Masters are identified by their incarnation, a random id. To limit I/O, one candidate, the
- * gatherer, polls all the others, while they mostly poll only the gatherer. A master answers
- * another by listing it as seen in its own register.
+ * Masters are identified by their incarnation, a random id. A candidate proves to another master
+ * that it is alive by answering it: it lists that master's incarnation in its own register. To
+ * limit I/O, one candidate, the gatherer, polls all the others, while they mostly poll only the
+ * gatherer. A run or view is large if it has more than `MASTERS_INLINE_MAX` masters.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { isUnknownFormat } from '../../base/records/envelope.ts';
@@ -105,7 +107,10 @@ export interface RendezvousContext extends ControlPorts {
 /** The `phase` label of the message in which a candidate lists the masters that it has seen. */
 export const SEEN_PHASE = 'rendezvous';
 export const NO_TOKEN = '0'.repeat(64);
-/** The most incarnations that fit into a register. */
+/**
+ * The maximum number of incarnations that a candidate lists as seen, so that the list fits in its
+ * register.
+ */
 const SEEN_MAX = 256;
 /**
  * A candidate answers only this many of the lowest-ranked members, which are first in line to
@@ -205,7 +210,10 @@ export class RosterReader {
     return this.gatherers.some((incarnation) => this.hasAnswered(incarnation));
   }
 
-  /** How many masters wait for each other. */
+  /**
+   * The number of masters taking part in the rendezvous: the run's size, or for a joiner, the
+   * number of entries in the roster.
+   */
   get masters(): number {
     return this.self.wants === 'found' ? this.self.size : this.announced;
   }
@@ -216,8 +224,9 @@ export class RosterReader {
   }
 
   /**
-   * A key that changes whenever a view for this master becomes more likely, which resets the
-   * polling backoff. New candidates change it only once all expected masters have arrived.
+   * A summary of the rendezvous's progress. The caller resumes quick polling whenever it changes.
+   * Arriving candidates change it only once all expected masters are present, because no view can
+   * be formed before then.
    */
   get progress(): string {
     const { self, candidates, previous, invitations } = this;
@@ -340,8 +349,8 @@ export class RosterReader {
   private lockInUse(): LockKind | null {
     const view = this.previous;
     if (view === null) return null;
-    // Cache the lock type, because the proof evidence of a large view is too expensive to read on
-    // every poll.
+    // Cache the lock type. It comes from the stored record of the view's lock proof, which in a
+    // large view is too expensive to read on every poll.
     if (this.knownLock?.view === view) return this.knownLock.kind;
     const kind = this.context.lockOf(view);
     if (kind !== null) this.knownLock = { view, kind };
@@ -523,8 +532,9 @@ export class RosterReader {
   }
 
   /**
-   * In a large run without preassigned ranks, fills the remaining places with candidates that
-   * arrived but died while waiting, so that the run can still start.
+   * Lets a large run without preassigned ranks start even if some candidates died while waiting. If
+   * there are too few live candidates to reach the run's size, marks enough of the dead ones as
+   * live to fill the view.
    */
   private withGatheredEarlier(
     candidates: readonly RendezvousCandidate[],
@@ -534,7 +544,8 @@ export class RosterReader {
     const idOf = ({ roster }: RendezvousCandidate): string => roster.incarnation;
     const live = candidates.filter((each) => each.live).map(idOf);
     const others = candidates.filter((each) => !each.live && each.failure === null).map(idOf);
-    // A candidate that may still answer must not lose its place to a dead one.
+    // Wait until every candidate that has not answered has timed out. Otherwise a dead candidate
+    // could take the place of one that is merely slow.
     const mayAnswer = others.some((each) => this.presenceOf(each) !== 'silent');
     if (mayAnswer || live.length >= size || live.length + others.length < size) return candidates;
     const earlier = gatheredEarlier(live, others, (each, other) => this.hasAnswered(each, other));

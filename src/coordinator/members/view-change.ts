@@ -34,17 +34,22 @@ const BATCH_MS = 250;
  * The longest that candidates that have passed probation wait for others to finish theirs [P-192].
  */
 const PROBATIONS_MS_MAX = 5_000;
-/** In a large view, an urgent change waits at most this fraction of the TTL for running probations. */
+/**
+ * A change is urgent if a member is lost or the lock must be proved again. In a view with many
+ * members (a large view), even an urgent change waits for running probations, so that it can also
+ * admit their candidates. It waits at most this fraction of the member TTL.
+ */
 const PROBATIONS_SHARE = 1 / 3;
 /**
- * Each new view requires a proof. Further joins and departures are therefore deferred, and batched,
- * for this multiple of the time that the last view took to open [P-192].
+ * Each new view requires a lock proof, so frequent changes are expensive. After a change, further
+ * joins and departures wait for a cooldown and are then batched. The cooldown is this multiple of
+ * the time that the current view took to prove the lock and open the job [P-192].
  */
 const COOLDOWN_FACTOR = 10;
 const COOLDOWN_MS_MAX = 10_000;
 /**
- * A member that has missed this many heartbeats may be dead, and would stall a new view's proof
- * [P-191].
+ * No candidate is admitted while a member has missed this many heartbeats. That member may be dead,
+ * and would stall the new view's proof [P-191].
  */
 const MISSED_BEATS = 2;
 const SUSPECT_MS_MIN = 1_500;
@@ -67,7 +72,7 @@ export interface ProbationReviewer {
 
 export interface ViewChangeContext {
   readonly membership: ViewMembership;
-  /** True if an agent drives this master. */
+  /** True if this master is an agent, and so represents a program in a group. */
   readonly isGroup: boolean;
   /**
    * True if this master has no work in progress, so that it may be dropped if it wants to leave.
@@ -77,7 +82,11 @@ export interface ViewChangeContext {
   readonly mayJoin: () => boolean;
   /** True if candidates may be admitted with a change that is necessary anyway. */
   readonly mayJoinWithChange: () => boolean;
-  /** True while a renewal is in flight. It ends by its deadline, and may end the job. */
+  /**
+   * True while a renewal of the lock proof is in progress. A view change whose only purpose is to
+   * repeat the proof waits for it, because the renewal has a deadline and its result may end the
+   * job.
+   */
   readonly isRenewing: () => boolean;
   /**
    * Returns the reviewer of probations, or null until the lock is proved and the job is open in
@@ -87,8 +96,8 @@ export interface ViewChangeContext {
   /** The ids of former members, which must never be admitted again. */
   readonly past: PastMembers;
   /**
-   * Rejects if this master's directories were replaced, which would make its peers appear silent
-   * although they are alive.
+   * Throws if the job's directories have been replaced or remounted on this host. Called before
+   * evicting anyone, because such a change would make live peers appear silent.
    */
   readonly checkRoots: () => Promise<void>;
 }
@@ -120,7 +129,10 @@ export class ViewChange {
     return this.sinceMs !== null || this.joinSinceMs !== null;
   }
 
-  /** True shortly after root found a new candidate or was asked to poll. */
+  /**
+   * True shortly after root found a new candidate, or another process asked root to poll. Root
+   * should then poll quickly, because updates are likely.
+   */
   get expectsNews(): boolean {
     return this.candidates.expectsNews;
   }
@@ -259,7 +271,8 @@ export class ViewChange {
     }
     const register = peers.of(member.incarnation);
     const frame = register?.frame ?? null;
-    // This member's failure ends the whole job, so no view must continue without it.
+    // If this member's failure ends the whole job, treat it as still present. Dropping it would let
+    // the others continue in a new view.
     if (frame?.failure && endsJob(frame.failure.code)) return 'here';
     if (register === null || hasMasterExited(frame)) return 'gone';
     if (!peers.watched.includes(member.rank)) return 'here';
@@ -300,8 +313,9 @@ export class ViewChange {
     this.joinSinceMs ??= now;
     const { peers } = membership;
     const suspectMs = Math.max(SUSPECT_MS_MIN, MISSED_BEATS * memberIntervalsOf(membership).beatMs);
-    // Proving a large view is expensive, so require a heartbeat from every member since the
-    // candidate arrived [P-191].
+    // A member that has just died would waste the new view's proof, which is expensive in a large
+    // view. There, admit candidates only if every member has sent a heartbeat since they became
+    // ready to join [P-191].
     const waitedMs = now - this.joinSinceMs;
     const silentMs = peers.isLargeView && !isUrgent ? Math.min(suspectMs, waitedMs) : suspectMs;
     if (this.staying(members).some((each) => each.silentForMs(now) > silentMs)) return [];

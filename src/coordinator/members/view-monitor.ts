@@ -1,8 +1,11 @@
 /**
- * Detects the events that end a view: a failed or lost peer, an abort record or a newer view. It
- * runs on each iteration of the main loop, and relies mostly on the peers' registers (their state
- * files). It lists directories only when a peer reports a newer view, once a second while root is
- * silent, and otherwise only on root [P-186].
+ * Detects the events that end a view: a failed or lost peer, an abort record (a file with which a
+ * failing master stops all others) or a newer view. It runs on each iteration of the main loop, and
+ * relies mostly on the peers' registers (their state files).
+ *
+ * Finding views and abort records requires directory listings, which are kept rare [P-186]. A
+ * master lists the directories when a peer reports a newer view, and once a second while root is
+ * silent or the view is opening. Root also lists them once per member TTL.
  *
  * Guarantee: a peer's silence is timed on this master's monotonic clock, and the timers restart if
  * this master itself stalls [P-172].
@@ -76,21 +79,23 @@ export class ViewMonitor {
 
   /**
    * Returns a newer view that includes this master, or null. Throws if this master must stop. The
-   * caller must have just polled the registers. While the view is `opening`, peer failures are left
-   * for the proof's barriers to report.
+   * caller must have just polled the registers. `opening` means that the members are still proving
+   * the lock and opening the job. Peer failures are then ignored here, because those steps report
+   * them.
    */
   async check({ opening = false } = {}): Promise<View | null> {
     const { peers, ports, view, options } = this.membership;
     const now = ports.clock.now();
     const { beatMs, pollMs } = memberIntervalsOf(this.membership);
-    // Reading all registers of a large view takes time, especially on a busy server.
+    // With many members, reading all registers takes time, especially on a busy server. Allow for
+    // that, so that it is not mistaken for a stall.
     const readingMs = peers.isLargeView ? options.memberTtlMs / 4 : 0;
     if (now - this.checkedAtMs > SELF_STOPPED_MS + pollMs + readingMs) this.restart();
     this.checkedAtMs = now;
     if (!opening) this.checkFailures();
     const isAnnounced = peers.ranks.some((rank) => (peers.get(rank).frame?.view ?? 0) > view.view);
-    // Listings are rarely needed while root is alive: root sees every event in the registers, and
-    // the others see it in root's.
+    // Listings are rarely needed while root is alive. Root learns of failures and new views from
+    // the members' registers, and the members learn of them from root's register.
     const isRootLive = !opening && (peers.root?.silentForMs(now) ?? 0) < 2 * beatMs;
     const idleListingMs = peers.root === null ? options.memberTtlMs : Number.POSITIVE_INFINITY;
     const listingMs = isRootLive ? idleListingMs : LISTING_MS;

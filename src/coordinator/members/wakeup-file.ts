@@ -16,9 +16,10 @@ export const wakeupPath = (run: string, incarnation: string): SharedPath =>
   `${layout.roster(run)}/${incarnation}${SUFFIX}`;
 
 /**
- * Creates a wake-up file, unless it already exists. The file has two other uses: rank 0 of a large
- * run identifies itself to the other starting masters [P-190], and a caller outside the view
- * prompts root to check for calls [P-244].
+ * Creates a wake-up file, unless it already exists. Such a file has two other uses:
+ * - When many masters start together, rank 0 creates one so that the others can identify it from
+ *   the directory listing alone [P-190].
+ * - A process that is not a member creates one to prompt root to check for its RPCs [P-244].
  */
 export const wakeRoot = async (
   directory: SharedDirectory,

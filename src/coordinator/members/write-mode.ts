@@ -36,8 +36,9 @@ export class WriteModeControl implements WriteModeMonitor {
     readonly option: CarrierOption;
     readonly readsQuickly: () => boolean;
     /**
-     * Whether this master compares the write modes itself. In a large view only the lowest ranks
-     * do, and the rest adopt their choice [P-190].
+     * Whether this master takes part in comparing the write modes. With many members, only the
+     * lowest ranks do. The others use the mode that root prefers after measuring those ranks
+     * [P-190].
      */
     readonly isCompared?: boolean;
   }) {
@@ -54,7 +55,10 @@ export class WriteModeControl implements WriteModeMonitor {
     );
   }
 
-  /** Called once the members have exchanged their client identities. */
+  /**
+   * Records how many members are on other file system clients. Called once the members have
+   * exchanged their client identities.
+   */
   setReach({ elsewhere }: Reach): void {
     this.elsewhere = elsewhere;
   }

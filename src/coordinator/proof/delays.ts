@@ -1,7 +1,7 @@
 /**
- * Stores how long each client took to see a lock holder's write, in one file per proof [P-109]. The
- * delays are separate from the proof's evidence record, because release 0.1.0 rejects unknown keys
- * there.
+ * Stores the delays measured during each lock proof: how long each client took to see a lock
+ * holder's write [P-109]. Each proof's delays get a file of their own. They cannot be added to the
+ * proof's main record (its evidence), because release 0.1.0 rejects unknown keys there.
  *
  * The files are best effort. Only `flockstep why` reads them, so a failed write is ignored.
  */
@@ -57,7 +57,7 @@ export class DelayStore {
         await directory.remove(pathOf(epoch, old));
     } catch (error) {
       if (mustPropagate(error)) throw error;
-      // `gc` may have removed the directory.
+      // `gc` may have removed the directory, so make the next call create and list it again.
       this.#keys = null;
     }
   }

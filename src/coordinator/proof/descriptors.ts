@@ -80,7 +80,10 @@ const isTooEarly = (error: unknown): boolean =>
  */
 export interface ProvedFiles {
   root: FileIdentity | null;
-  /** The key is the file name, because each view has its own lock files [P-185]. */
+  /**
+   * The identity of each lock file, keyed by file name. Names are unique across views, because each
+   * view has its own lock files [P-185].
+   */
   readonly locks: Map<string, FileIdentity>;
 }
 
@@ -151,9 +154,10 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens the lock file that only `rank` will lock, creating it if necessary. Acquiring this free
-   * lock shows that the master is not simply refused every lock. Another client also opens the
-   * file, so that the lock cannot be granted locally [P-85].
+   * Opens the free lock of `rank`, creating its file if necessary. No other master locks this file,
+   * so `rank` must be able to. That rules out a file system that only appears to exclude contenders
+   * because it refuses every lock. A master on another client also opens the file, which forces the
+   * lock request to go to the server [P-85].
    */
   openFreeLock(rank: number): Promise<LockDescriptor> {
     const { epoch, view, locks } = this.#sources;
@@ -229,8 +233,9 @@ export class ProofDescriptors {
   }
 
   /**
-   * Closes all open descriptors and runs `also`. Ignores errors, because the outcome is already
-   * decided. Closing continues in the background if it outlasts the grace period.
+   * Closes all open descriptors, and runs the caller's own cleanup, `also`. Ignores errors, because
+   * the proof's outcome is already decided. Closing continues in the background if it takes longer
+   * than `CLOSE_GRACE_MS`.
    */
   async closeAll(also: () => Promise<void>): Promise<void> {
     const { clock } = this.#sources;

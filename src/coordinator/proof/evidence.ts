@@ -107,7 +107,10 @@ export class EvidenceStore {
     return this.#keys;
   }
 
-  /** Removes the oldest first, so that a failure never leaves a record older than a removed one. */
+  /**
+   * Removes the records beyond the retention limit. It starts with the oldest and stops at the
+   * first failure, so that it never leaves a gap among the recent records.
+   */
   async #sweep(keys: EvidenceKey[]): Promise<void> {
     const { epoch } = this.#about;
     while (keys.length > EVIDENCE_KEPT_MAX + 1) {

@@ -101,8 +101,9 @@ export class ProbationExaminer implements ProbationReviewer {
   }
 
   /**
-   * Reports how many masters are on this client and on others. Candidates on probation count as
-   * being on other clients, so that root syncs its writes for them.
+   * Tells the file layer how many masters are on this client and how many are on others. A write
+   * waits for its sync to the server only if another client may read it, so candidates on probation
+   * are included in the second count.
    */
   private announceReach(): void {
     if (this.stop.signal.aborted) return;
@@ -152,7 +153,8 @@ export class ProbationExaminer implements ProbationReviewer {
       },
       // Write errors need no handling: the probation times out as inconclusive.
       onError: () => undefined,
-      // The state `left` prevents readers from mistaking this register for a live master's.
+      // The lifecycle state `left` normally means that a master has exited. Using it here prevents
+      // readers from mistaking this register for a live master's.
       initial: { ...first, epoch: view.epoch, view: view.view, lifecycle: 'left' },
     });
   }

@@ -2,9 +2,10 @@
  * Chooses the lock type: from local probes at startup, and by trying flock and then fcntl in a
  * view's first proof [P-103, P-104].
  *
- * Guarantee: each type that is tried gets a complete proof. All masters base the fallback on the
- * same failure (base/records/proof-failure.ts), so they try the same types. If they did diverge,
- * their proof digests would differ and the proof would fail.
+ * Guarantee: each type that is tried gets a complete proof. A failed proof gives all masters the
+ * same error, and that error alone determines whether they fall back to fcntl (see
+ * base/records/proof-failure.ts), so they all try the same types. If they did diverge, the proof
+ * would fail, because the masters finish by comparing a digest that covers the lock type.
  */
 import { boundedWith } from '../../base/strings/error-text.ts';
 import { kindsToTry, type LockKind, type LockOption } from '../../base/records/lock-kinds.ts';
@@ -50,8 +51,8 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
 };
 
 /**
- * The lock type in the newest evidence record, if that records a successful proof of this view;
- * otherwise null.
+ * The lock type that a view uses, according to the newest stored proof record. Null unless that
+ * record is of a successful proof in this view.
  */
 export const readLockKindOfView = (directory: SharedDirectory, view: View): LockKind | null => {
   try {
@@ -142,7 +143,8 @@ export const proveSomeKind = async (
   }
   const first = await run(kind);
   const failure = decodeProofFailure(first.error);
-  // A host whose own probes failed has tried fcntl already.
+  // Do not fall back to fcntl if the error comes from a host whose local probes have already failed
+  // with both lock types.
   if (fallback === undefined || failure.hasTriedBothLocks || !isLocalOrMissing(failure))
     return first;
   const second = await run(fallback);

@@ -24,7 +24,8 @@ export interface NameSources {
 }
 
 /**
- * The winner's rank is sent in the message's `nonce` field, so it is padded to that field's length.
+ * Each master reports which rank won the race to create a name (see `race`). It reuses the `nonce`
+ * field of the proof's message for this, so the rank is padded to that field's fixed length.
  */
 const WINNER_DIGITS = 32;
 
@@ -70,8 +71,9 @@ export class ProofNames {
   }
 
   /**
-   * Checks that a name held by another master cannot be created. `race` alone is not enough,
-   * because its calls may never overlap.
+   * Checks that creating a name fails if another master has already created it. This is the
+   * equivalent of being refused a held lock. It complements `race`, in which the timing of the
+   * masters' attempts is not controlled.
    */
   async lose({ file, holder }: ProofLock): Promise<void> {
     if ((await this.#create(`holder-${file}`)) !== holder)

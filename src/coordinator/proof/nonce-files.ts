@@ -1,13 +1,15 @@
 /**
- * Manages the nonces of a lock proof. A holder writes a random nonce under its lock, so that the
- * next holder can distinguish current from stale data [P-42]. This is needed because a lock can
- * work while reads are stale: some clients serve a file's old content for a second, with or without
- * a lock.
+ * Manages the nonces of a lock proof. A lock's holder writes a random nonce while it has the lock,
+ * so that the next holder can distinguish current from stale data [P-42]. This is needed because a
+ * lock can work while reads are stale: some clients serve a file's old content for a second, with
+ * or without a lock.
  *
- * One master on each client, its representative, has a nonce file with two lines, which it
- * overwrites alternately. Each write also changes the file's length, so that other clients notice
- * it [P-3]. The representative also writes each nonce to a new file, under a fresh name. The
- * masters exchange these names before any of them opens the files [P-2].
+ * One master on each client, its representative, writes each nonce twice, to test two read methods:
+ * - `reopen`: to its nonce file, whose two lines it overwrites alternately. Each write also changes
+ *   the file's length, so that other clients notice it [P-3].
+ * - `fresh-name`: to a new file, which the reader finds by listing the directory.
+ *
+ * The masters announce the files' names to each other before any of them opens the files [P-2].
  *
  * Guarantee: the directory holds at most two files per representative, even after crashes, because
  * in a view's first proof the lowest rank removes every file that no member announced. Nonces are
@@ -46,7 +48,10 @@ export const nonceLine = (nonce: string, sequence: number): Uint8Array => {
   return line;
 };
 
-/** The latest nonce in a record or in a file rewritten in place; null if the bytes are damaged. */
+/**
+ * Extracts the latest nonce from a file that holds either one record or two alternately written
+ * lines. Returns null if the bytes are damaged.
+ */
 export const parseLatestNonce = (bytes: Uint8Array): string | null => {
   let latest: Nonce | null = null;
   for (const slot of [0, 1]) {
@@ -65,8 +70,9 @@ export type NonceReadings = Readonly<Record<ReadMethod, string | null>>;
 export type NoncePorts = Pick<ControlPorts, 'directory' | 'random'>;
 
 /**
- * One master's nonce files, created by the first `open`. A proof that runs concurrently with others
- * must set `sweeps` to false, or it would remove their files.
+ * One master's nonce files, created by the first `open`. `sweeps` enables the removal of leftover
+ * files. A proof that runs concurrently with others must set it to false, or it would remove their
+ * files.
  */
 export class NonceFiles {
   readonly #directory: SharedDirectory;
@@ -118,8 +124,9 @@ export class NonceFiles {
   }
 
   /**
-   * Loads a holder's file into this client's caches before the holder writes. Returns false while
-   * the file is not yet visible here.
+   * Reads a holder's nonce file before the holder writes its nonce. This puts the old content into
+   * this client's cache, so that the proof detects a cache that is not invalidated. Returns false
+   * while the file is not yet visible here.
    */
   prime(file: string): boolean {
     try {

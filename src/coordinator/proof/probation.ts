@@ -68,7 +68,8 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_SHARE;
     return isRoot && isSilent ? 'the candidate is silent' : null;
   };
-  // Use a plain sleep. The master's shared `Wakeup` would trigger a poll whenever a command exits.
+  // Use a plain sleep between polls. The master's shared `Wakeup` ends a sleep early whenever a
+  // command exits, which would cause needless polls.
   const sleep = (untilMs: number): Promise<void> =>
     clock.sleep(Math.max(0, untilMs - clock.now()), signal);
   const wakeup = { wait: sleep, idle: sleep, nudge: () => undefined, close: () => undefined };
@@ -89,8 +90,10 @@ const exchangeTerms = async (exchange: Exchange, { clients = 0 }: ProbationSide)
 };
 
 /**
- * Root sends the number of clients that have failed probation. This happens after the proof, so
- * that if two candidates fail at the same time, at least one sees both failures.
+ * Root sends the candidate the number of clients that have failed probation. Several failures
+ * suggest that root's own mount is at fault, and the rejection message then says so. The count is
+ * sent after the proof, so that if two candidates fail at the same time, at least one sees both
+ * failures.
  */
 const exchangeFailures = async (exchange: Exchange, side: ProbationSide): Promise<number> => {
   const exchanged = await exchange('failures', { count: side.countFailure?.() ?? 0 });
@@ -114,8 +117,8 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
   });
   const nonceFiles = new NonceFiles(ports, view.epoch, { sweeps: false });
   try {
-    // Prefer the members' lock type, so that a candidate that does not support it is rejected with
-    // the real cause.
+    // If the members have already chosen a lock type, test that type. A candidate that does not
+    // support it is then rejected with the actual lock error.
     const { lock: ofRoot = 'flock' } = hosts.get(EXAMINER) ?? {};
     const preference = ofRoot === 'auto' ? (hosts.get(CANDIDATE)?.lock ?? 'auto') : ofRoot;
     const result = await proveSomeKind(side, [preference], (attempt) =>

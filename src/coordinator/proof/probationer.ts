@@ -35,8 +35,8 @@ export class Probationer implements CandidateProbation {
   }
 
   /**
-   * This master's client identity. Empty if its local probes failed, so that root never skips its
-   * probation.
+   * This master's client identity. Root admits a joiner without probation if its client has already
+   * been verified. To prevent that after failed local probes, the identity is then empty.
    */
   get client(): string {
     const { identity, localError } = this.context.observation;

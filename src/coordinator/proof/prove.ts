@@ -47,7 +47,10 @@ import { describe, mustPropagate } from '../../base/async/containment.ts';
 import { retryProofStep } from '../../base/async/retry-policy.ts';
 
 export interface ProofInput extends ProofSources {
-  /** Makes every client hold a lock, however many there are [P-87]. */
+  /**
+   * Makes every client hold a lock in this proof. Otherwise, if there are many clients, they take
+   * turns across renewals [P-87].
+   */
   readonly isWhole?: boolean;
   /** Ranks of the view, ascending. */
   readonly members: readonly number[];
@@ -56,7 +59,7 @@ export interface ProofInput extends ProofSources {
    * and view, and has one deadline for all phases.
    */
   readonly exchange: Exchange;
-  /** The result of `observeHost`. */
+  /** This master's client identity and the results of its local probes, from `observeHost`. */
   readonly observation: LocalObservation;
   /**
    * The directories that were probed at startup. The proof checks that they have not been replaced.
@@ -84,7 +87,8 @@ export const prove = (input: ProofInput): Promise<ProofResult> =>
 const holdersIn = ({ locks }: ProofProgress): number[] => locks.map(({ holder }) => holder);
 
 /**
- * How long each reader took to see a holder's write. Root measures this on its own clock, from
+ * Each lock's holder writes a value that the lock's next holder (the reader) must read. This
+ * returns how long each reader took to see that write. Root measures it on its own clock, from
  * announcing the writes to receiving the reader's message. A reader cannot measure it, because a
  * stale cache delays the announcement just as much as the write.
  */
@@ -170,9 +174,11 @@ class ProofRun {
   }
 
   /**
-   * Ends a proof in which a master failed a phase. If that was the contention phase, the holders
-   * first confirm that they still hold their locks. A lost lock is then reported as the cause
-   * instead [P-39].
+   * Ends a proof in which a master failed a phase. The `excluded` phase, in which masters try to
+   * take locks that others hold, needs an extra check. Such an attempt also succeeds if the holder
+   * has died or lost its lock, which does not mean that locking is broken. The holders are
+   * therefore asked to confirm that they still hold their locks. If one cannot, that is reported as
+   * the cause instead [P-39].
    */
   async #refusedAt(
     phase: ProofPhase,
@@ -212,8 +218,9 @@ class ProofRun {
     const exchanged = await this.#exchange(TRANSCRIPT_COMMIT, message, localStartMs);
     if (!exchanged.ok) return failed(exchanged.error);
     const admitted = evaluateTranscripts(topology, { generation, transcript }, exchanged.payloads);
-    // A failed local check fails the proof regardless of what the others sent. The error names the
-    // lowest rank whose check failed.
+    // Report the shared error first, so that all masters name the same rank: the lowest whose check
+    // failed. If this master's own check failed, the proof fails regardless of what the exchange
+    // returned.
     if (!admitted.ok) return failed(admitted.error);
     if (isRefused) return failed(refusal);
     this.#logPassed(TRANSCRIPT_COMMIT, progress);

@@ -65,9 +65,15 @@ export interface RenewalTotals {
 }
 
 export interface ProverContext extends Pick<RenewalContext, 'membership' | 'heartbeat' | 'fatal'> {
-  /** See RenewalContext. */
+  /**
+   * Called if a renewal times out without any reported failure. If omitted, such a timeout is
+   * fatal.
+   */
   readonly onTimeout?: (error: FlockstepError) => void;
-  /** See RenewalContext. Default: true. */
+  /**
+   * False if no work relies on the proof, so that it may expire between generations, as in
+   * `qualify`. Default: true.
+   */
   readonly isReliedOn?: boolean;
   /** The reason to abandon the exchanges of this view, or null. */
   readonly interrupted?: () => string | null;
@@ -75,7 +81,10 @@ export interface ProverContext extends Pick<RenewalContext, 'membership' | 'hear
   readonly countsFailure?: (code: string) => boolean;
   /** The renewal totals of this master's earlier views. */
   readonly before?: RenewalTotals | null;
-  /** The file identities proved in this master's earlier views. */
+  /**
+   * The identities (device and inode) of the directory and lock files that this master's earlier
+   * proofs used. They reveal whether a file has since been replaced.
+   */
   readonly proved?: ProvedFiles;
   /** Measures after generation 0 how soon clients see each other's writes [P-110]. */
   readonly measuresVisibility?: boolean;
@@ -124,7 +133,10 @@ export class Prover {
     this.delays = new DelayStore(context.membership.ports.directory, context.membership.view);
   }
 
-  /** The time limit T of one renewal [P-94], which also applies to storing its evidence. */
+  /**
+   * The time limit of one renewal [P-94]. If there is no outage timeout, it also limits storing the
+   * renewal's evidence.
+   */
   private get generationMs(): number {
     return 1000 * this.timing.timeoutSeconds;
   }
@@ -213,14 +225,15 @@ export class Prover {
       return this.proveKind(attempt, deadlineMs);
     });
     const lock = outcome.lock ?? 'flock';
-    // The lock type is also final if any member explicitly requested it, so that no joiner is
-    // admitted with a different type.
+    // A proof that verifies a lock type makes that type final. So does an explicit request by any
+    // member, even if the lock is unverified, so that no joiner is admitted with a different type.
     const isDecided = outcome.verified || reported.some((preference) => preference !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
     const failure = decodeProofFailure(outcome.error);
-    // Do not retry after a failed local probe: the probes run only once, and have already waited
-    // for the outage timeout.
+    // Treat an inconclusive proof as a timeout, so that it is repeated in the next view. A failed
+    // local probe is the exception: the probes run only once, and have already waited for the
+    // outage timeout.
     if (!outcome.clean && !failure.isFromLockProbe && isInconclusive(failure, options, wasStalled))
       this.hasTimedOut = true;
     const result = this.withCause(outcome);
@@ -254,7 +267,8 @@ export class Prover {
     deadlineMs: number,
   ): Promise<ProofResult> {
     const { ports, view, rank } = this.context.membership;
-    // A failed attempt may have opened this view's lock files on some masters only.
+    // Forget which lock files have been opened, so that all masters start this attempt in the same
+    // state. A failed attempt with another lock type may have opened them on some masters only.
     this.proved.locks.clear();
     return prove({
       ...ports,
@@ -282,8 +296,8 @@ export class Prover {
     try {
       directory.readFresh(layout.marker, RECORD_BYTES_MAX);
       const elapsedMs = clock.now() - beganMs;
-      // Discard a measurement that spans an outage. It would stretch each proof's deadline and
-      // validity to hours.
+      // Discard a measurement that spans an outage. Proof deadlines, and the time for which a proof
+      // stays valid, scale with this value, and would grow to hours.
       return elapsedMs < OUTAGE_MS_MIN ? Math.ceil(elapsedMs) : 0;
     } catch (error) {
       if (mustPropagate(error)) throw error;
@@ -292,8 +306,8 @@ export class Prover {
   }
 
   /**
-   * A failure here only leaves host descriptions empty in the evidence; the proof itself finds the
-   * cause.
+   * Exchanges the masters' host descriptions. A failure is only logged, and leaves the descriptions
+   * empty in the evidence. If the masters cannot communicate, the proof that follows reports it.
    */
   private async exchangeFacts(exchange: Exchange): Promise<void> {
     const { rank, observation, ports, view, lock } = this.context.membership;
@@ -337,8 +351,9 @@ export class Prover {
       return;
     }
     if (rank !== 0) return;
-    // Allow more time for the first record, in case the disk syncs slowly. That is safe, because no
-    // work starts until it is stored.
+    // Storing may take up to the outage timeout. If there is none, the first record gets more time
+    // than a renewal's, in case the disk syncs slowly. That is safe, because no work starts until
+    // it is stored.
     const { options } = this.context.membership;
     const storeMs =
       outageTimeoutOf(options) ??
@@ -421,8 +436,9 @@ export class Prover {
 
   /**
    * Finds the underlying cause of the error that ends the job, and returns the error to report to
-   * the peers. Also counts a generation as failed if it failed on the peers or because of this
-   * error [P-99].
+   * the peers. Also counts the next generation as failed if the peers have already started or
+   * failed it, or if the cause is a replaced job directory. All masters then report the same counts
+   * [P-99].
    */
   async explain(error: FlockstepError): Promise<FlockstepError> {
     if (this.renewal === null) return this.nameCause(error);
@@ -440,8 +456,9 @@ export class Prover {
   }
 
   /**
-   * Stores the evidence of a generation that failed without this master. Call this late in the
-   * shutdown, because the first record wins, and a participant's record is more detailed.
+   * Stores the evidence of a generation that failed without this master taking part. Call this late
+   * in the shutdown: only the first record of a generation is kept, and a master that took part can
+   * write a more detailed one.
    */
   async storeConceded(error: FlockstepError): Promise<void> {
     const generation = BigInt(this.failedGeneration);

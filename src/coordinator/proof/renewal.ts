@@ -4,8 +4,9 @@
  * once, and all run the proof [P-91 to P-99]. Commands keep running in the meantime, and their
  * results are not lost.
  *
- * Guarantee: a failed generation ends the job on every master, and all report the same counts.
- * Invalid requests are counted and ignored.
+ * Guarantee: a generation that finds a fault ends the job on every master, and all report the same
+ * numbers of successful and failed renewals. A mere timeout is handled by `onTimeout`. Invalid
+ * requests are counted and ignored.
  *
  * A proof is only a spot check, so a fault that comes and goes between two generations is not
  * detected.
@@ -62,8 +63,9 @@ export interface RenewalContext {
   readonly record: (result: ProofResult) => Promise<void>;
   readonly fatal: (error: unknown) => void;
   /**
-   * Called if a renewal times out without any reported failure. Work must then pause until the next
-   * view is proved [P-180]. Null if no further view can follow, which makes a timeout fatal.
+   * Called if a renewal times out without any reported failure. No result may then be published
+   * until the next view is proved [P-180]. Null if no further view can follow, which makes a
+   * timeout fatal.
    */
   readonly onTimeout: ((error: FlockstepError) => void) | null;
   readonly changed: () => void;
@@ -79,7 +81,10 @@ export class Renewal {
   private readonly first: ProofResult;
   private state: RenewalState;
   private running: Promise<void> | null = null;
-  /** Text of the last request checked. Root's register shows the same request on every poll. */
+  /**
+   * The text of the last request checked. A request stays in root's register across many polls, and
+   * must be checked only once.
+   */
   private lastChecked = '';
   /** Text of the last request accepted, so that it is not counted as invalid if it reappears. */
   private lastAccepted = '';
@@ -228,8 +233,9 @@ export class Renewal {
     const wasStalled = clock.now() - deadlineMs >= OUTAGE_MS_MIN;
     const mayRepeat = isSilent || isInconclusive(failure, options, wasStalled);
     const fatalError = mayRepeat ? await this.findFatalCause(error) : error;
-    // Report the failure before storing it. Otherwise, an operation that is rejected in the
-    // meantime would be recorded as the first cause.
+    // Report the failure before storing its record. A master reports only its first error, and the
+    // proof is already invalid. Any operation that failed for lack of a proof while the record was
+    // being stored would therefore hide the real cause.
     this.end(error, fatalError);
     await record(rejectedResult(result, refusal));
   }
@@ -283,8 +289,9 @@ export class Renewal {
     const isExplained = this.state.failures > 0 || 'failedGeneration' in error.details;
     if (isExplained || !ROOT_CHANGE_CODES.has(error.code)) return error;
     const change = await detectRootChange(this.context.membership, this.context.proved);
-    // For a master that was stalled, the check may simply time out. Only an observed change
-    // explains its eviction.
+    // A master that was evicted because it stalled may still be slow, so that the directory check
+    // times out. That is no evidence of a change, so keep the eviction as the cause unless a change
+    // was actually observed.
     const isLate = error.code === 'E_EVICTED' && change?.kind === 'unreadable';
     if (change === null || isLate) return error;
     this.countAsFailed(this.state.generation + 1n, change.text);

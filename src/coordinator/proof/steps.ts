@@ -1,7 +1,8 @@
 /**
  * Performs this master's part of each phase of a lock proof: opening, locking, writing and reading
- * [P-47]. Each holder writes a random nonce under its lock, which the next holder (its successor)
- * must read back.
+ * [P-47]. Some masters (the holders) each take a lock, and the others check that they cannot take
+ * it. Before unlocking, a holder writes a random value to its nonce file. Another master (its
+ * successor) then takes the lock and must read that value back.
  *
  * Guarantee: every asynchronous operation is bounded by the proof's deadline, and every descriptor
  * is closed at the end, even if its open call returns late. Synchronous reads and writes of the
@@ -45,7 +46,10 @@ import { doublingPauses } from '../../base/async/waiting.ts';
 
 /** Poll interval while waiting for a holder's write to become visible. */
 const POLL_MS = 5;
-/** Longer than the longest measured delay before a new file becomes visible (5 s on CephFS). */
+/**
+ * How long to wait for another master's nonce file to appear. This exceeds the longest measured
+ * delay before a new file becomes visible (5 s on CephFS).
+ */
 const NAME_VISIBLE_MS_MAX = 6_000;
 
 const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
@@ -157,8 +161,8 @@ export class ProofSteps {
         if (names !== null) await names.checkRace();
         return this.#closeNamespace(own ?? progress.locks[rank % progress.locks.length]);
       case 'attested':
-        // Closing fails if the helper process that holds the locks has died, in which case this
-        // holder had lost its lock [P-39].
+        // Close this master's lock file to confirm that it never lost the lock. Locks are held by a
+        // helper process, and closing fails if that process has died [P-39].
         return own && this.#unlock(own);
       default:
         return assertNever(phase, 'phase');
@@ -198,8 +202,8 @@ export class ProofSteps {
   }
 
   /**
-   * Every master opens every lock file before any is locked, because SMB refuses that afterwards
-   * [P-66].
+   * Opens all the lock files. Every master does this before any file is locked, because SMB refuses
+   * to open a locked file [P-66].
    */
   async #open(progress: ProofProgress): Promise<undefined> {
     const { rank } = this.#input;
@@ -314,7 +318,9 @@ export class ProofSteps {
       async () => read(),
       (found) => momentaryErrnoIn(Object.values(found).join()),
     );
-    // Give the data as long to appear as the message announcing it took to arrive [P-42].
+    // If any read method still returns stale data, retry until `untilMs`. This allows the nonce as
+    // much extra time to become visible as the messages of the `released` phase took to arrive
+    // [P-42].
     while (
       currentReadMethods(readings).length < READ_METHODS.length &&
       clock.now() + POLL_MS <= untilMs

@@ -38,8 +38,8 @@ export interface VisibilityContext extends Pick<ControlPorts, 'directory' | 'clo
   /** The lowest rank on each client, in ascending order. Only these masters write and read. */
   readonly representatives: readonly number[];
   /**
-   * Creates the barrier for a phase. Each gets a new deadline, because some phases wait for slow
-   * readers.
+   * Creates the barrier that ends a phase of the test, at which the masters exchange their
+   * messages. Each barrier gets a new deadline, because some phases wait for slow readers.
    */
   readonly exchange: () => Exchange;
 }
@@ -77,7 +77,8 @@ const runStep = async (
   const { rank, representatives } = context;
   const isWriter = rank === step.writer;
   const isReader = !isWriter && representatives.includes(rank);
-  // After a failure, a master sends empty messages until the next writer's turn.
+  // The clients take turns as the writer. If this master or the current writer has failed, skip the
+  // rest of the turn and send empty messages.
   const hasFailed =
     step.act !== 'prepare' && (progress.errors.has(rank) || progress.errors.has(step.writer));
   try {

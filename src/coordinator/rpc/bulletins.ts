@@ -28,9 +28,10 @@ import {
 import type { ControlPorts } from '../../base/ports/master.ts';
 
 /**
- * The name under which bulletins claim part of the register's space for RPC messages. Space is
- * allocated in reverse alphabetical order of such names. This name comes first, so bulletins are
- * offered half of the space.
+ * The name under which bulletins reserve space in the register. Several components share the
+ * register's space for RPC messages, and are served in reverse alphabetical order of their names.
+ * The first one served is offered half of the space, and this name is chosen to make bulletins
+ * first.
  */
 const ANNOUNCER = 'without-session';
 /**
@@ -97,7 +98,10 @@ export class Bulletins {
     return true;
   }
 
-  /** Like `postInline`, but a large body goes into a file. If that fails, the readers find no bulletin. */
+  /**
+   * Like `postInline`, but stores a large body in a separate file and puts only its digest in the
+   * register. If the file cannot be written, the bulletin is cleared.
+   */
   post(body: object): void {
     if (this.postInline(body)) return;
     const { directory, incarnation, announce } = this.context;

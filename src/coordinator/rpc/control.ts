@@ -1,12 +1,13 @@
 /**
- * The built-in procedures that every master serves: `flockstep.statistics`, `vote`, `stop`, `renew`
- * and `steal`.
+ * The built-in RPC procedures that every master serves: `flockstep.statistics`, `vote`, `stop`,
+ * `renew` and `steal`.
  *
  * `stop`, `renew` and `steal` change the running process rather than stored RPC state, so they use
- * the effect class `marked`: the effect is committed together with the reply, and applied
- * afterwards. Each effect is bound to the view in which it was requested, so it cannot affect a
- * later run that resumes the job. All three are safe to apply twice: a stop is never downgraded,
- * and a requested renewal starts only once.
+ * the effect class `marked`: `prepare` describes the change (the effect), which is stored together
+ * with the reply, and `apply` then carries it out. Each effect is bound to the view in which it was
+ * requested, so it cannot affect a later run that resumes the job. All three are safe to apply
+ * twice: an immediate stop never reverts to a drain, a requested renewal starts only once, and
+ * `steal` only releases unstarted leases.
  */
 import type { RecordKind } from '../../base/records/envelope.ts';
 import { CONTROL_NOTHING } from '../../base/records/generated/control-nothing.ts';

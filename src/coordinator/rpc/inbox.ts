@@ -1,12 +1,16 @@
 /**
  * Tracks the incoming calls of a replier (the callee side of RPC), and decides when each is read
  * and evaluated. A caller keeps a call announced, that is, visible to the replier, until it has
- * received the answer.
+ * received the answer: a reply or a refusal.
  *
  * An answered call is not evaluated again while it stays announced, unless its text changes. A
- * refused call therefore cannot be executed later, when the reason for the refusal is gone. Calls
- * that their sender never withdraws are quarantined (moved aside and ignored) after LINGER_MS. A
- * sender with many calls cannot delay other senders.
+ * refused call therefore cannot be executed later, when the reason for the refusal is gone. A reply
+ * is superseded when the caller sends its next call in the same RPC slot. If a call stays announced
+ * although it was refused or its reply was superseded, it is quarantined (moved aside and ignored)
+ * after LINGER_MS.
+ *
+ * Each poll handles a limited number of calls per sender, so that a busy sender cannot starve the
+ * others.
  */
 import { messageOf } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -39,7 +43,10 @@ interface Entry {
     | 'again'
     | 'gone'
     | 'aside';
-  /** The end of the text at the last read. It includes the digest, so it identifies the text. */
+  /**
+   * The last characters of the call's text as last read, used to detect changes. A call ends with
+   * its own digest, so there is no need to store all of it.
+   */
   seen: string | null;
   sinceMs: number;
   dueMs: number;

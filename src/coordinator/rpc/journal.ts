@@ -35,8 +35,9 @@ import { sealRecord } from '../../base/records/envelope.ts';
 import { CALL_LIFE } from '../../base/records/generated/call-life.ts';
 
 /**
- * The steps of the journal's writes, in order, so that a test can stop the process at each. The
- * `half` points exist only with an `onPoint` listener, for which writes are split in two.
+ * The points during opening and writing at which a test can stop the process, in order. At a `half`
+ * point, half of the bytes have been written. Writes are split for this purpose only if there is an
+ * `onPoint` listener.
  */
 export const JOURNAL_POINTS = [
   'life.begin',
@@ -62,7 +63,7 @@ export interface JournalOptions {
   readonly onPoint?: (point: JournalPoint) => void;
 }
 
-/** The number of generation records to retain. The fence needs only the newest. */
+/** The number of files to retain in lives/. Only the newest is needed to detect a stale writer. */
 const RETAINED_GENERATIONS = 8;
 /** Limit on rereads while a stale writer's compaction changes the set of segments. */
 const READ_ATTEMPTS_MAX = 8;
@@ -173,7 +174,10 @@ export class Journal implements JournalPort {
       );
   }
 
-  /** Rereads until the set of segments is stable, because a stale writer may still compact. */
+  /**
+   * Reads all segments. The previous writer may still be running, and may replace them with a
+   * snapshot, so the read is repeated until the set of segments is the same before and after it.
+   */
   #read(): JournalContents {
     for (let attempt = 0; attempt < READ_ATTEMPTS_MAX; attempt += 1) {
       const before = this.#files.segments();
@@ -295,7 +299,8 @@ export class Journal implements JournalPort {
   }
 
   /**
-   * Removes the oldest first, so that an interruption leaves a suffix that begins with a snapshot.
+   * Removes the segments before the current one. They are removed oldest first, so that after an
+   * interruption the remaining ones still form a complete log that starts with a snapshot.
    */
   async #removeOlder(): Promise<void> {
     for (const segment of this.#files.segments()) {

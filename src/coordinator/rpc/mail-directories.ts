@@ -43,8 +43,10 @@ export const rankOfEndpoint = (endpoint: string): number =>
 export const isEndpoint = (text: string): boolean => /^[a-z0-9][a-z0-9-]{0,31}$/.test(text);
 
 /**
- * The file name of a message, without the extension. Refusals share one name per slot, so that a
- * new one replaces the old one. Refusals to open a session share one name per requester process.
+ * The file name of a message, without the extension. To keep refusals from accumulating, a new one
+ * reuses the name of the previous one. Within an RPC session, there is one name for each slot (a
+ * channel that carries one call at a time). For calls outside a session, there is one name for each
+ * requester process.
  */
 export const stemOf = (kind: MailKind, name: string): string => {
   if (kind !== 'refusal') return name;
@@ -103,7 +105,8 @@ export class MailDirectories {
   }
 
   /**
-   * Writes a file. Returns 'conflict' and changes nothing if the name exists with other content.
+   * Writes a message file. A refusal replaces an existing file. For a call or reply, returns
+   * 'conflict' and changes nothing if the name exists with other content.
    */
   async write(to: string, kind: MailKind, name: string, text: string): Promise<Posting> {
     const mailDirectory = this.mailDirectory(this.endpoint, to, kind);

@@ -10,7 +10,10 @@ import type { Wakeup } from '../../base/ports/wakeup.ts';
 
 /** More mail is expected for this long after the last message. */
 const ACTIVE_MS = 100;
-/** Delay before rereading mail that was announced but not yet visible. */
+/**
+ * The delay before retrying when a register refers to a message file that is not yet visible on
+ * this host.
+ */
 const MISSED_MS = 20;
 /** The resolution of timers. */
 const POLL_MS_MIN = 1;
@@ -30,8 +33,8 @@ export interface MailWaitContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly wakeup: Wakeup;
   /**
-   * Reads the registers, and calls `note` if they announce something new. It may leave out those that
-   * other code has read after `sinceMs`.
+   * Reads the registers, and calls `MailWait.note` if they show new mail. It may skip registers
+   * that other code has read since `sinceMs`.
    */
   readonly look: (sinceMs: number) => Promise<void> | void;
   readonly notified?: NotifiedRegisters;
@@ -80,8 +83,9 @@ export class MailWait {
   }
 
   /**
-   * Reports how long a call waited for its answer, or 0 for a call that this endpoint answered. If
-   * all recent answers were slow, as in large collectives, polling slows down accordingly.
+   * Records a round trip: the time that an outgoing call waited for its answer. If all recent round
+   * trips were slow, as in large collectives, polling slows down accordingly. Pass 0 after
+   * answering an incoming call, to keep polling fast.
    */
   answeredAfter(waitedMs: number): void {
     this.roundTripsMs = [...this.roundTripsMs, waitedMs].slice(-ROUND_TRIP_SAMPLES);
@@ -93,8 +97,9 @@ export class MailWait {
   }
 
   /**
-   * Reports a register write that sent mail and started at `beganMs`. The peer needs a similar
-   * write to answer, so polling sooner than this write's duration would find nothing.
+   * Records that this process has sent mail, with a register write that started at `beganMs`. The
+   * peer needs a similar write to answer, so on a file server the next poll is delayed by at least
+   * the duration of this write.
    */
   wrote(beganMs: number): void {
     const { clock, wakeup } = this.context;

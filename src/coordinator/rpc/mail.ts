@@ -1,19 +1,19 @@
 /**
- * Transports mail (RPC calls, replies and refusals) between the masters of a view. Each master has
- * a register, a state file that its peers poll; each write of it is a frame. The sender announces a
- * message by listing it in its frames. A small message is embedded in the frame, and a larger one
- * is stored as a file (mail-directories.ts).
+ * Transports mail (RPC calls and their answers, which are replies or refusals) between the masters
+ * of a view. Each master has a register, a state file that its peers poll; each write of it is a
+ * frame. The sender announces a message by listing it in its frames. A small message is embedded in
+ * the frame, and a larger one is stored as a file in a mailbox directory (mail-directories.ts).
  *
  * A call is announced until the caller withdraws it. An answer is announced only for as long as its
  * call is, so it takes no space once it has been received. Announcements never displace other
  * fields of a frame, and malformed announcements from a peer are ignored.
  *
- * An instance serves one of two kinds of endpoint:
- * - A rank endpoint lasts for one view. It neither sends nor receives while `mayAct` is false,
- *   as during a suspension. It also accepts calls from processes outside the view, which it finds by
- *   listing directories periodically.
- * - A member endpoint is addressed by the master's id, and survives view changes. While `mayAct`
- *   is false, it only withholds new answers.
+ * An instance serves one endpoint, that is, one address for mail. There are two kinds:
+ * - A rank endpoint, such as `rank-2`, lasts for one view. It neither sends nor receives while
+ *   `mayAct` is false, as during a suspension. It also accepts calls from processes outside the
+ *   view, which it finds by listing directories periodically.
+ * - A member endpoint is addressed by the master's id, and survives view changes. While `mayAct` is
+ *   false, it only withholds new answers.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import {
@@ -153,8 +153,8 @@ export class RegisterMail implements ReplierMail {
   private outsideAtMs = Number.NEGATIVE_INFINITY;
   private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
   /**
-   * Whether the last listing showed a mailbox for a rank other than root. If so, the other masters
-   * must list their mailboxes too.
+   * Whether the last listing showed a mailbox addressed to a rank other than root. If so, masters
+   * other than root may have mail from outside the view, and must check for it too.
    */
   hasNonRootMailboxes = false;
   /** The mail that the last frame announced. */
@@ -266,9 +266,10 @@ export class RegisterMail implements ReplierMail {
     // Discard mail to a member that has left, because it will never be read.
     if (this.isOfMember && !isOwn && !this.senders.has(to)) return 'posted';
     const fits = this.senders.has(to) && bytes <= this.context.own.capacity / 2;
-    // Only canonical JSON can be embedded in a frame. A member endpoint's values were parsed by its
-    // agent, so they always are. A rank endpoint serializes the program's own objects, and a proxy
-    // or JSON.rawJSON may produce non-canonical text.
+    // A message can be embedded in a frame only if it is canonical JSON, meaning that parsing and
+    // reserializing it yields the same text. A member endpoint needs no check, because its values
+    // come from JSON that the agent has already parsed. A rank endpoint serializes the program's
+    // own objects, where a Proxy or JSON.rawJSON may produce non-canonical text.
     const envelope = fits && (this.isOfMember || isCanonicalObject(text)) ? text : null;
     const postedAtMs = this.context.clock.now();
     const mail = {
@@ -303,8 +304,8 @@ export class RegisterMail implements ReplierMail {
 
   async withdraw(to: string, kind: MailKind, name: string): Promise<void> {
     const mail = this.posted.to(to, kind, name);
-    // Refusals share one name per slot, so do not withdraw a newer refusal that has replaced this
-    // one.
+    // All refusals in the same RPC slot are stored under one key, so the lookup may have found the
+    // refusal of a later call. Leave that one in place.
     if (mail !== undefined && mail.name !== name && name !== stemOf(kind, name)) return;
     if (mail !== undefined) this.posted.delete(mail);
     if (mail !== undefined) this.held.delete(mail);
@@ -319,8 +320,9 @@ export class RegisterMail implements ReplierMail {
     // never posted may have a file, left by a previous process.
     if (!(mail?.hasFile ?? !this.isOfMember)) return;
     const removed = this.directories.remove(to, kind, name);
-    // Do not wait for the removal. That would delay the slot's next reply, which would then need a
-    // frame of its own.
+    // For a member's reply, remove the file in the background. The next reply in the same RPC slot
+    // waits for this method, so a delay here would make it miss the upcoming register write and
+    // require an extra one.
     if (this.isOfMember && kind === 'reply') removed.catch(ignoreFailure);
     else await removed;
   }

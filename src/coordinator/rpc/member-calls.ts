@@ -29,8 +29,9 @@ import {
 const DRAIN_MS = 500;
 
 /**
- * The maximum number of concurrent calls to one member's user-defined procedures. A session has
- * twice as many slots, so messages and collectives never wait for such calls [P-304].
+ * The maximum number of concurrent calls to one member's user-defined procedures. An RPC session
+ * allows twice as many concurrent calls in total, so these cannot block point-to-point messages and
+ * collectives [P-304].
  */
 export const PROGRAM_CALLS_MAX = 16;
 
@@ -106,7 +107,8 @@ export class MemberCallService {
   expectBulletins(): void {
     this.mail.waiting.note();
     if (this.isPolling) return;
-    // The main loop reads the same registers, and handles their failures.
+    // Read errors can be ignored here, because the master's main loop reads the same registers and
+    // handles them.
     this.pollForBulletins().catch(ignoreFailure);
   }
 
@@ -151,8 +153,8 @@ export class MemberCallService {
   poll(): void {
     if (this.isClosed || !this.context.mayAct()) return;
     this.mail.releaseHeld();
-    // As a side effect, `hasIncomingCall` wakes waiters for any messages in the registers that the
-    // main loop has just read.
+    // Call `hasIncomingCall` even if the replier is already running. It scans the registers that
+    // the main loop has just read, and wakes any code that is waiting for a message in them.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');

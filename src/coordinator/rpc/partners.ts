@@ -1,8 +1,10 @@
 /**
  * Chooses which registers (the masters' state files) a master polls for RPC messages, so that its
  * cost does not grow with the size of the view [P-305, P-306]. To follow a register means to poll
- * it regularly. Root follows all members. Any other member follows root and its partners: the
- * members that it has recently exchanged messages with, and those that root lists as calling it.
+ * it regularly. Root follows all members, and publishes a list of who is calling whom. Any other
+ * member follows root and its partners: the members that it has recently exchanged messages with,
+ * and those that root lists as calling it. A register that is written on this host needs less
+ * polling, because the operating system sends change notifications for it.
  *
  * Guarantee: a call is found even without root, because each member also slowly scans the registers
  * that it does not follow.
@@ -29,11 +31,14 @@ const PARTNER_MS = 5_000;
  */
 const ROOT_BEAT_MS = 1_000;
 export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
-/** The number of registers scanned per heartbeat. */
+/**
+ * The number of unfollowed registers to scan per heartbeat. `withoutRoot` applies while root is
+ * silent or its list of callers is truncated.
+ */
 const SCANNED = { usually: 1, withoutRoot: MASTERS_INLINE_MAX };
 /**
- * The scan takes at most this fraction of a member's time. Root may be silent because the server is
- * overloaded, and more reads would make that worse.
+ * The scan takes at most this fraction of a member's time. This limits the faster scan that starts
+ * when root is silent: the cause may be an overloaded server, which more reads would make worse.
  */
 const SCAN_SHARE = 1 / 16;
 /**
@@ -62,8 +67,9 @@ export class Partners {
    */
   private followed = new Map<PeerRegister, number>();
   /**
-   * Registers that changed without a notification, and so must be polled. Their earlier
-   * notifications may have come from a `chmod` rather than from a local writer.
+   * Registers that changed without a notification, and so must be polled. This can happen even
+   * after earlier notifications: a `chmod` on this host triggers one although the register's writer
+   * is on another host.
    */
   private readonly missed = new WeakSet<PeerRegister>();
   /** The ranks that root lists as calling this member, cached for root's latest write. */
@@ -101,8 +107,8 @@ export class Partners {
   }
 
   /**
-   * Re-enables wake-ups for all registers, because this process may go on to rejoin as a new
-   * master.
+   * Stops filtering change notifications, so that a write to any register wakes this process again.
+   * It may go on to rejoin as a new master.
    */
   close(): void {
     this.isClosed = true;
@@ -125,7 +131,10 @@ export class Partners {
     return this.bursts.hasLongBurst();
   }
 
-  /** Root only: the callers whose registers all members must read. */
+  /**
+   * Root only: the ranks of the callers that root's list does not pair with a callee. Every member
+   * must follow their registers.
+   */
   get calling(): number[] {
     return this.callers?.unpaired ?? [];
   }
@@ -154,8 +163,9 @@ export class Partners {
     return this.reads.run(async () => {
       const due = [...this.due(sinceMs), ...this.scan()];
       const registers = this.followBursts() ? await this.bursts.poll(due) : due;
-      // Do not prefetch registers that have notifications. One that arrives during the prefetch
-      // would be marked as handled, although the prefetched bytes predate it.
+      // Read the files ahead of `poll`, except for those that get change notifications. A
+      // notification that arrived during the read-ahead would be marked as handled, although the
+      // bytes were read before the change.
       await prefetchRegisters(this.context, this.withoutNotified(registers));
       this.read(registers, poll);
     });
@@ -248,8 +258,9 @@ export class Partners {
   }
 
   /**
-   * The callers that root lists for this member. If root does not use calls itself, or predates
-   * 0.2.0, it lists all callers in `calling` instead.
+   * The ranks that may be calling this member, according to root's register. Root normally
+   * publishes caller-callee pairs in `calls`. Callers without a pair appear in `calling`, as do all
+   * callers if root does not use RPC itself or predates 0.2.0.
    */
   private namedRanks(): readonly number[] {
     const { peers } = this;

@@ -1,12 +1,15 @@
 /**
- * Stores the state of `journal` procedures and the effects of `marked` procedures for a program
- * that runs in another process. `Replier`, the serving side of RPC, needs to call such procedures
- * synchronously, which is impossible across processes. The program therefore computes the new
- * state, and this class commits it by calling an in-process `Replier`, reusing its journal, fencing
- * and recovery.
+ * Provides durable storage for the RPC procedures of a program that runs in another process. It
+ * stores the state of `journal` procedures and the effects of `marked` procedures
+ * (docs/reference/calls.md#effect-classes).
  *
- * As with `runMaster`, the journal belongs to a rank. The next member to hold that rank takes it
- * over.
+ * `Replier`, the serving side of RPC, already implements a durable log (the journal) with fencing
+ * and recovery. However, it computes new state by calling the procedure synchronously, which is
+ * impossible across processes. The program therefore computes the new state itself, and this class
+ * stores it by calling a private, in-process `Replier`.
+ *
+ * The journal belongs to a rank, like that of the procedures that `runMaster` serves. The next
+ * member to hold that rank takes it over.
  */
 import { FlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { Journal } from './journal.ts';
@@ -28,7 +31,10 @@ import type {
 const STATE = 'flockstep.state';
 const EFFECT = 'flockstep.effect';
 
-/** `json` is the whole state of a `journal` procedure, or one effect of a `marked` one. */
+/**
+ * One change to store. `json` is the whole state of a `journal` procedure, or one effect of a
+ * `marked` one. `mark` is the unique id of the call that caused the change.
+ */
 interface Entry {
   readonly procedure: string;
   readonly json: string;
@@ -36,8 +42,8 @@ interface Entry {
 }
 
 /**
- * Applies an effect, unless its mark shows that it was already applied. If it rejects, it is called
- * again.
+ * Applies an effect, unless one with the same mark was already applied. The function is called
+ * again if its promise rejects.
  */
 export type ApplyEffect = (entry: Entry) => Promise<void>;
 

@@ -1,11 +1,13 @@
 /**
  * Publishes and withdraws the answers (replies and refusals) of a replier, the callee side of RPC.
  *
- * At most one reply and one refusal are published per slot, and the older one is withdrawn before a
- * newer one is posted. Openings, the requests that set up or tear down a session, have no slot; at
- * most OPENING_REPLIES_MAX replies to them are published per sender. A failed post is retried while
- * the answer is still needed. If different content already exists under an answer's name, it is
- * never overwritten: the conflict is logged and counted.
+ * A caller's session has a fixed number of slots, each of which carries one call at a time. At most
+ * one reply and one refusal are published per slot, and the older one is withdrawn before a newer
+ * one is posted. Openings, the requests that set up or tear down a session, have no slot; at most
+ * OPENING_REPLIES_MAX replies to them are published per sender.
+ *
+ * A failed post is retried while the answer is still needed. If different content already exists
+ * under an answer's name, it is never overwritten: the conflict is logged and counted.
  */
 import { isFlockstepError, messageOf, isProgrammingError } from '../../base/errors/errors.ts';
 import type { Log } from '../../base/ports/log.ts';
@@ -98,8 +100,8 @@ export class Publisher {
     const items = this.byKey.get(keyOf({ to, name })) ?? [];
     const before = items.find((item) => isOf(item, kind, name));
     const replaced = replacedBy(items, kind, name);
-    // Different text under the same name, for example with a new transaction id (xid) or slot
-    // limit, replaces the old text.
+    // The answer to a retried call can differ from the published one, for example in its
+    // transaction id (xid) or slot limit. In that case, replace the published answer.
     const isSame = before !== undefined && before.text === text;
     if (before !== undefined && !isSame) replaced.push(before);
     const item: Item = isSame

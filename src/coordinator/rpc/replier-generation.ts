@@ -67,15 +67,19 @@ export class ReplierGeneration {
   }
 
   /**
-   * Resolves when these and all earlier changes are durable, or when the journal has failed, so
-   * callers must check `hasEnded`. This may write a snapshot of the state, which therefore must
-   * contain no other uncommitted change.
+   * Appends changes that have already been applied to `state` to the journal. Resolves when these
+   * and all earlier changes are durable. It also resolves if the journal fails, so callers must
+   * check `hasEnded`.
+   *
+   * This may write a snapshot of `state`, so do not call it while `state` contains other changes
+   * that are not ready to be committed.
    */
   commit(changes: readonly CallTableChange[]): Promise<void> {
     if (this.journal === null) return this.written;
     if (this.turn === null && changes.length > 0) this.startTurn(this.journal);
     this.turn?.changes.push(...changes);
-    // The caller need not wait for the snapshot.
+    // Capture the promise before `compact` replaces it, so that the caller waits only for its own
+    // changes and not for the snapshot.
     const { written } = this;
     if (this.journal.bytes > compactionBound(this.snapshotBytes)) this.compact();
     return written;
@@ -134,8 +138,8 @@ interface Recovered {
 
 const readJournal = async (context: ReplierContext, rules: ReplierRules): Promise<Recovered> => {
   const { journal, log, random } = context;
-  // Without a journal, a random generation number keeps ids distinct from those issued by other
-  // processes.
+  // Client and session ids include the generation number. Without a journal to count generations,
+  // use a random number, so that the ids differ from those issued by other processes.
   if (journal === null)
     return {
       table: emptyTable(Number.parseInt(random.hex(4), 16)),
@@ -177,7 +181,8 @@ export const startReplierGeneration = async (
 ): Promise<ReplierGeneration> => {
   const { table, position } = await readJournal(context, rules);
   context.onPoint?.('recovery.read');
-  // `restarted` has applied its changes to the table, so the snapshot below includes them.
+  // `restarted` resolves the interrupted requests directly in the table. Its changes need no
+  // separate commit, because the snapshot below includes them.
   const { state } = restarted(table, rules, context.clock.now());
   const { journal } = context;
   const life = new ReplierGeneration(state, journal, position, failed);

@@ -53,7 +53,10 @@ import { doublingPauses, within } from '../../base/async/waiting.ts';
 
 const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
-/** The longest interval between checks for callers whose session leases have expired. */
+/**
+ * The longest interval between checks for expired leases. Here, a lease is the period for which an
+ * idle caller's sessions are retained; it is unrelated to leases on items.
+ */
 const EXPIRY_MS_MAX = 1_000;
 /** The interval at which a paused replier checks whether it may resume. */
 const PAUSED_MS = 50;
@@ -71,7 +74,10 @@ export interface ReplierStatistics {
   readonly cachedBytes: number;
   readonly replies: number;
   readonly refusals: number;
-  /** How many times an answer's name was already taken by other content. */
+  /**
+   * How many times an answer could not be published, because different content already existed
+   * under its name.
+   */
   readonly conflicts: number;
   readonly setAside: number;
 }
@@ -190,7 +196,7 @@ export class Replier {
     } while (this.tasks.size > 0);
   }
 
-  /** Sets the highest slot number that a session's caller is asked to use. */
+  /** Asks a session's caller to use only slots 0 to `target`, which limits its concurrent calls. */
   setTarget(session: string, target: number): void {
     const { generation } = this;
     if (generation !== null) void generation.commit(setTarget(generation.state, session, target));
@@ -252,8 +258,9 @@ export class Replier {
   }
 
   /**
-   * Discards the changes that are not durable. No answer has revealed them, so all announced calls
-   * are simply evaluated again.
+   * Ends the journal generation after a failed write, and reopens the journal if the error is
+   * transient. Changes that are not durable are discarded. That is safe because their calls have
+   * not been answered: they are still announced, and will be evaluated again.
    */
   private journalFailed(error: unknown): void {
     if (this.generation === null) return;
@@ -369,7 +376,7 @@ export class Replier {
       void generation.commit(end.changes);
       this.inbox.scheduleRetry(from, name, this.context.clock.now());
     } else this.inbox.defer(from, name, this.context.clock.now());
-    // The retry is due earlier than the loop planned to wake.
+    // Wake the loop in `run`, which could otherwise sleep past the retry that was just scheduled.
     this.wake?.();
   }
 
@@ -429,8 +436,9 @@ export class Replier {
   }
 
   /**
-   * Removes the messages of ended sessions. The call that `last` answers is exempt, because it may
-   * have ended its own session and still needs its answer.
+   * Removes the calls and answers of sessions that have ended. `last` is the answer about to be
+   * published, if any. Its call is left in place, because a call that destroys its own session must
+   * still be answered.
    */
   private clear(gone: readonly GoneSession[], last?: ReplierAnswer): void {
     for (const { session, requester } of gone) {

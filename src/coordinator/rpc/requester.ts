@@ -1,10 +1,11 @@
 /**
  * The requester, the caller side of RPC, for one peer. Feeds incoming messages (mail) and timer
- * events to the state machine in rules/requester/requester.ts, and carries out its effects in
- * order.
+ * events to the state machine in rules/requester/requester.ts, and carries out the actions
+ * (effects) that it returns, in order. A call is sent by posting it where the peer can read it, and
+ * is withdrawn once it has been answered.
  *
- * Every call is eventually settled. All waiting goes through the clock and mail ports, and no timer
- * runs unless a call is outstanding. A failed send is retried like a lost message.
+ * Every call is eventually settled. All waiting goes through the injected `clock` and `mail`, and
+ * no timer runs unless a call is outstanding. A failed send is retried like a lost message.
  *
  * The optional outbox is a journal of outstanding calls that lets a later process resume them. With
  * an outbox, a call is sent only after its journal line is durable. After an outbox failure,
@@ -115,7 +116,10 @@ export class Requester {
   private pausedUntil = -Infinity;
   private nudge: () => void = () => {};
   private mailWait: { readonly promise: Promise<void>; readonly until: number } | null = null;
-  /** The texts of ignored answers, so that each is counted once and not in every poll. */
+  /**
+   * The answers that the state machine has ignored. They are remembered so that later polls do not
+   * submit and count the same answer again.
+   */
   private readonly ignoredAnswers = new Map<string, string>();
   private readonly closing = new AbortController();
   private ready: Promise<void> | null;
@@ -205,7 +209,8 @@ export class Requester {
     this.currentState = state;
     for (const call of resumed) this.resumed.set(call.id, call);
     await outbox.journal.replace(snapshotLines(this.config, state));
-    // Withdraw finished calls before posting new ones, so that a slot never shows two sequence ids.
+    // The previous process may have left finished calls posted. Withdraw them before posting new
+    // ones, so that the peer never sees two calls in the same RPC slot.
     for (const name of leftoverNames(state)) this.carryOutMail({ kind: 'withdraw', name });
     this.ready = null;
     this.dispatch({ kind: 'timer' });
@@ -271,8 +276,9 @@ export class Requester {
   private async persist(outbox: RequesterOutbox, lines: readonly string[]): Promise<boolean> {
     const { journal } = outbox;
     try {
-      // The snapshot also covers the effects still in `pending`. Appending their lines again later
-      // is harmless.
+      // If the outbox is too large, write a snapshot of the current state instead of these lines.
+      // The snapshot also reflects the effects still queued in `pending`. Their lines will be
+      // appended after it, which is redundant but harmless.
       if (journal.bytes > outbox.bytesMax) await this.compact(journal);
       else await journal.append(lines);
       return true;

@@ -115,8 +115,9 @@ const startStep = (
 };
 
 /**
- * Handles an exception from a step. Returns null if the step was recorded as failed and the request
- * should complete normally.
+ * Handles an exception from a step. Returns the request's outcome if it must be retried or is in
+ * doubt. Otherwise, records the step as failed and returns null, so that the caller goes on to
+ * build the reply.
  */
 const afterThrow = (
   work: StepContext,

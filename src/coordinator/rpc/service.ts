@@ -1,12 +1,12 @@
 /**
  * Makes and serves one master's RPCs during one view. A replier serves this master's procedures,
- * and one requester per peer calls the others'.
+ * and one requester per peer calls that peer's procedures. Each process is addressed by an endpoint
+ * name, such as `rank-0`.
  *
  * Every call is settled, at the latest when the master leaves the view. A master that may no longer
  * act (it was evicted, was silent for too long, has failed, or its proof has expired) starts no
- * procedure and publishes no answer. The replier, its journal and its files are created only when
- * the first call arrives. A failure here never ends the job: it is logged, and callers get
- * `unknown`.
+ * procedure and publishes no answer. The replier and its files are created only when the first call
+ * arrives. A failure here never ends the job: it is logged, and callers get `unknown`.
  */
 import { messageOf, refuseUsage } from '../../base/errors/errors.ts';
 import type { Procedure } from './rules/procedure.ts';
@@ -228,12 +228,13 @@ export class CallService implements Calls {
       return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
     try {
       const steps = [{ step: procedure, arguments: args }];
-      // The replier caches every reply that is small enough anyway. Setting `cacheThis` would make
-      // it reject larger replies.
+      // Leave `cacheThis` off: it would make the replier reject any reply that is too large to
+      // cache. Smaller replies are cached regardless of this flag.
       return callResultOf(await this.requester(to).call(steps, { cacheThis: false, ...options }));
     } catch (error) {
-      // `ignoreFailure` rethrows a TypeError as a bug in flockstep. Skip that check if the caller
-      // passed arguments that JSON cannot encode, such as a bigint.
+      // `ignoreFailure` rethrows errors that indicate a bug in flockstep, including any TypeError.
+      // Arguments that JSON cannot encode, such as a bigint, also cause a TypeError, but that is
+      // the caller's mistake. Therefore check for a bug only if the arguments can be encoded.
       if ('value' in callForeign(() => JSON.stringify(args))) ignoreFailure(error);
       return { kind: 'refused', status: 'OUTBOX', text: messageOf(error) };
     }

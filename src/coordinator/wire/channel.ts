@@ -11,8 +11,8 @@ export interface AgentChannel {
    */
   listen(onLine: (line: string) => void, onEnd: (why: string) => void): void;
   /**
-   * Calls `listener` if the program exits while it is connected, with its failure or null, and its exit
-   * status. The listener may still send lines.
+   * Calls `listener` if the program exits while it is connected. The listener receives the cause of
+   * the program's failure (null if there is none) and its exit status, and may still send lines.
    */
   onProgramExit?(listener: (failure: string | Error | null, status: number) => void): void;
   /**

@@ -23,7 +23,10 @@ export const AGENT_LINE_BYTES_MAX = 2 * 1024 * 1024;
 /** The agent ends after this many invalid lines. */
 export const BAD_LINES_MAX = 16;
 
-/** The kinds of notice that an agent sends when it exits because of `--fail-fast`. */
+/**
+ * The values of `kind` in the notice that an agent sends to its program when it exits because of
+ * `--fail-fast`.
+ */
 export const FAIL_FAST = { lost: 'fail-fast-loss', finished: 'fail-fast-finish' } as const;
 
 /** The kind of notice that reports which stored state `iterate` resumes from. */

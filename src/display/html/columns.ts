@@ -49,8 +49,9 @@ const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
 };
 
 /**
- * Per-line and total limits on the last lines of items that did not fail. They keep the report
- * small enough to email.
+ * The report shows each item's last line of output. For items that did not fail, these constants
+ * limit the length of one such line and of all of them together, to keep the report small enough to
+ * email.
  */
 const LINE_CHARACTERS = 100;
 const LINES_CHARACTERS = 4_000_000;
@@ -223,7 +224,10 @@ interface Survey {
   /** The earliest start. */
   readonly from: number;
   readonly endedAt: number;
-  /** All attempts except each item's last, which is already in the item columns. */
+  /**
+   * The attempts that were followed by a retry. An item's last attempt is excluded, because its
+   * result already describes it. `index` is the item's position among the results.
+   */
   readonly earlier: readonly (EarlierAttempt & { readonly index: number })[];
 }
 

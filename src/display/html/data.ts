@@ -43,7 +43,10 @@ export interface Parameter {
 }
 
 export interface ReportCause {
-  /** The reason and the program's message, without the item-specific parts. */
+  /**
+   * The failure reason and error message that these items share, without the parts that are
+   * specific to one item.
+   */
   readonly text: string;
   /** Index of an example item; `said` is its message. */
   readonly item: number;
@@ -109,8 +112,8 @@ export interface ReportData {
 }
 
 /**
- * The built-in headings of the item table. The page may use only these, which makes it possible to
- * keep parameter and field headings from colliding with them.
+ * The built-in headings of the page's item table. They are all listed here so that the columns for
+ * the user's parameters and output fields can be given headings that do not collide with them.
  */
 export const ITEM_HEADINGS = [
   'item',

@@ -42,9 +42,9 @@ const viewEvents = (
   });
 
 /**
- * Event times come from file times, which copying a job's directory may reset. If every event is
- * more than this long after the last command, the directory is assumed to be a copy, and the times
- * are dropped.
+ * Event times come from file timestamps, which may be reset when a job's directory is copied. If
+ * every event is dated more than this long after the last command ended, the directory is assumed
+ * to be a copy, and the events are shown without times.
  */
 const COPIED_MS = 60_000;
 

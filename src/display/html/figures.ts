@@ -67,8 +67,8 @@ export const totalsOf = (
     last = Math.max(last, end);
   }
   const wallMs = state === 'running' ? Math.max(last, madeAt - from) : last;
-  // Use `last` rather than `wallMs`, because running commands have no known start time and are
-  // therefore missing from `commandMs`.
+  // Average only up to the end of the last finished command. Commands that are still running are
+  // missing from `commandMs`, so dividing by `wallMs` would understate the concurrency.
   const atOnce = last > pausedMs ? commandMs / (last - pausedMs) : 0;
   return {
     ...statusCounts(items.status),
@@ -108,8 +108,9 @@ export const progressOf = (
   const failed = new Float64Array(steps + 1);
   const busy = new Float64Array(steps + 1);
   /**
-   * A difference array of busy time, for the time steps that an execution covers completely. Partly
-   * covered steps are added to `busy`.
+   * Avoids visiting every time step of a long execution. The execution adds `step` here at the
+   * first step that it covers completely, and subtracts it after the last. A running sum then gives
+   * the busy time in each step. Partly covered steps are added to `busy` instead.
    */
   const changes = new Float64Array(steps + 1);
   const placeOf = (at: number): number => Math.min(steps, Math.max(1, Math.ceil(at / step)));
@@ -181,7 +182,7 @@ export interface DurationStatistics {
 const SLOWEST = 10;
 
 const [SECOND, MINUTE, HOUR] = [1000, 60_000, 3_600_000];
-/** Round durations for the boundaries of the histogram. */
+/** Candidates for the histogram's bin boundaries and widths, chosen to be round numbers. */
 const STEPS = [
   1,
   2,
@@ -210,7 +211,8 @@ const boundariesOf = (least: number, most: number): number[] => {
     const chosen = STEPS.slice(Math.max(0, from), to < 0 ? undefined : to + 1);
     return [...(from < 0 ? [0] : []), ...chosen, ...(to < 0 ? [Infinity] : [])];
   }
-  // Narrower bins would have identical labels.
+  // The minimum bin width. Labels show rounded durations, so narrower bins would have identical
+  // labels.
   const finest = most < SECOND ? 1 : most < 10 * SECOND ? SECOND / 10 : SECOND;
   const step = STEPS.find((each) => each >= finest && (most - least) / each <= PARTS_MAX) ?? HOUR;
   const first = Math.floor(least / step);

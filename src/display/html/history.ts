@@ -1,6 +1,7 @@
 /**
  * Replays the ledger's transactions to collect two things that the report cannot get from results:
- * earlier attempts and lost leases.
+ * the attempts before each item's last, and the leases that masters still held when they left or
+ * were dropped.
  */
 import { isOnItem } from '../../base/records/items/item.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';

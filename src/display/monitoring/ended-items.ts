@@ -1,9 +1,10 @@
 /**
- * Reports each item that finishes on this master, with its command's output, for `--print` and
- * `--joblog`.
+ * Reports each item that finishes on this master to the code that writes `--print` and `--joblog`
+ * output, which may be in another process. The master sends a `began` message, an `ended` message
+ * with each item's output, and finally `complete` if it has skipped no item.
  *
- * Each item is reported at most once, after its result is final. If the master is killed at that
- * moment, the item is not reported; output-gaps.ts detects this case.
+ * Each item is reported at most once, after its result is final. If the master is killed between
+ * storing a result and reporting it, the item is never reported; output-gaps.ts detects this case.
  */
 import { randomBytes } from 'node:crypto';
 import { constants, copyFileSync, existsSync, linkSync, mkdirSync } from 'node:fs';
@@ -36,8 +37,8 @@ export interface ItemOutputOptions {
 }
 
 /**
- * In the job log, a tab would start a new column, and many parsers would treat a carriage return as
- * a new line.
+ * Whether a word of the command must be written with escape sequences. In the job log, a literal
+ * tab would start a new column, and many parsers would treat a carriage return as a new line.
  */
 const needsEscapes = (word: string): boolean => /[\t\r]/.test(word) || hasRawBytes(word);
 
@@ -113,8 +114,8 @@ export class EndedItems implements AttemptListener {
     const ended = this.ended.get(key);
     if (ended === undefined) return;
     if (settlement === 'published' || settlement === 'failed') this.report(lease, ended);
-    // Another master published this result. That master does not report the item either, so the
-    // output has a gap.
+    // Another master published this result first. Neither master reports the item, so the output
+    // has a gap.
     else if (settlement === 'duplicate') this.hasSkipped = true;
     this.ended.delete(key);
   }
@@ -153,8 +154,8 @@ export class EndedItems implements AttemptListener {
     const published = join(output, outputLayout.file(sha256));
     if (kept === bytes && existsSync(published))
       return { bytes, base64: '', file: { path: published, bytes, isOwn: false } };
-    // The output was truncated or not published, and its staging directory is about to be removed,
-    // so save a copy.
+    // The output was truncated or not published, so print it from the attempt's temporary file.
+    // That file is about to be removed, so link or copy it first.
     const staged = join(assignment.spool.directory, stream);
     const path = saveForPrinting(output, (target) => {
       try {

@@ -18,9 +18,9 @@ const RECENT_MS = 60_000;
 const FINAL_WRITE_MS = 30_000;
 
 /**
- * Merges the masters' lock proof renewal counters. All masters take part in the same renewals, so
- * the counts are not summed. Each counter is the maximum over all masters, so that it never
- * decreases, which Prometheus would interpret as a restart.
+ * Merges the counters for renewals of the lock proof. All masters take part in the same renewals,
+ * so their counts must not be summed. Taking the maximum ensures that a counter never decreases;
+ * Prometheus would interpret a decrease as a restart.
  */
 const mergeRenewals = (all: readonly Figures[]): Figures['renewals'] => {
   const each = all.flatMap((figures) => figures.renewals ?? []);
@@ -157,8 +157,9 @@ export class MetricsFile {
       figures,
       // `figures.done` already includes the items that are being committed.
       items: { items, pending, leased: running, committing: 0, done, failed },
-      // Omit the rate from the final file, where it would soon be stale. Also omit it until the
-      // first counts arrive, because they include items from earlier runs and would inflate it.
+      // `recent` gives the rate at which items finish. Omit it from the final file, where it would
+      // soon be stale. Also take no sample until the job's item counts are known: the jump from 0
+      // to the number of items that earlier runs finished would inflate the rate.
       recent: exitStatus === null && items > 0 ? this.recent(figures) : null,
       ...(figures.campaign === undefined ? {} : { campaign: figures.campaign }),
       proofAgeSeconds: provedAt === 0 ? null : Math.max(0, Date.now() - provedAt) / 1000,

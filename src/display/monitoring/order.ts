@@ -1,15 +1,17 @@
 /**
- * Implements `--keep-order`: buffers finished items and emits them in input order. Each master
- * reports the position of its first unfinished item. This avoids waiting for an item that will
- * never arrive, because it finished in an earlier run or was rejected.
+ * Implements `--keep-order`: buffers finished items and emits them in input order.
+ *
+ * Some positions never arrive, because the item finished in an earlier run or its input was
+ * rejected. To avoid waiting for them forever, each master periodically reports the position of the
+ * first item that it knows to be unfinished, and missing positions before that one are skipped.
  */
 export class InOrder<T> {
   private readonly held = new Map<number, T>();
   private next = 1;
   /**
-   * The last two positions that each master reported. The lower one is used, because the latest
-   * report may already count an item that another master has finished but not yet delivered to this
-   * process.
+   * The last two "first unfinished" positions that each master reported. The lower one is used,
+   * which delays skipping by one report. Otherwise, an item could be skipped because master A
+   * already sees it as finished, while its output is still on the way from master B.
    */
   private readonly open: { latest: number; before: number }[];
   private readonly emit: (value: T) => void;

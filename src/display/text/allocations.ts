@@ -89,8 +89,8 @@ export const statusBeforeJob = (isPaused: boolean): Status => ({
 
 export const statusWithAllocations = (status: Status, allocations: Allocations | null): Status => {
   if (allocations === null) return status;
-  // A paused job counts as queued, because `resume` restores its batch jobs without another
-  // `submit`.
+  // An unfinished, paused job counts as queued even if it has no batch jobs, because `resume`
+  // restores them without another `submit`.
   const isHeld = status.paused === true && status.state !== 'done';
   const isExpected = allocations.running + allocations.waiting > 0 || isHeld;
   if (status.state === 'running' || !isExpected) return { ...status, allocations };
@@ -131,7 +131,10 @@ export const refusalWarnings = (status: Status, adviceOf: ExcludeHostAdvice): st
 
 export type ReportedCause = Why['causes'][number];
 
-/** A cause that concerns no particular master or item. */
+/**
+ * Creates an entry for the list of causes that `why` prints. The entry concerns the whole job
+ * rather than one master or item.
+ */
 export const jobCause = (
   cause: ReportedCause['cause'],
   text: string,
@@ -172,7 +175,10 @@ const causeOf = (allocations: Allocations): ReportedCause => {
   return jobCause(cause, text, `${conclusion}${remedyOf(allocations)}`);
 };
 
-/** The causes that mean that no master is alive, which is normal while batch jobs are queued. */
+/**
+ * The causes that `why` reports when no master is running. That is normal while batch jobs are
+ * queued.
+ */
 export const NO_MASTER_CAUSES: ReadonlySet<ReportedCause['cause']> = new Set([
   'nobody-works',
   'finished',
@@ -200,8 +206,8 @@ const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): Reporte
 };
 
 /**
- * Adds a cause for a submission that ended before any master started. `end` is the reason, or null if
- * this did not happen.
+ * If the submission ended before any master started, reports that as the main cause. `end` explains
+ * why it ended; if `end` is null, `why` is returned unchanged.
  */
 export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
   if (end === null) return why;

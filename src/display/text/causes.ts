@@ -9,8 +9,8 @@ const LETTER_OR_DIGIT = /[\p{L}\d]/u;
 const PLACEHOLDERS = /\u2026[\u2026./]*/g;
 
 /**
- * Item-specific words shorter than this are removed only as a last resort, because they often occur
- * in a message by coincidence.
+ * An item's name or value that is shorter than this is removed from its message only if the failure
+ * matches no known cause otherwise. Such short words often occur in a message by coincidence.
  */
 const WORD_MIN = 3;
 
@@ -47,7 +47,10 @@ const maskWords = (text: string, words: readonly string[]): string =>
     text,
   );
 
-/** Replaces `words`, paths, IDs and numbers in the text with placeholders. */
+/**
+ * Replaces the variable parts of a message: `words` and paths become `…`, and IDs and numbers
+ * become `N`.
+ */
 const normalizeMessage = (text: string, words: readonly string[]): string =>
   maskWords(text.replaceAll(QUOTED, "'…'"), words)
     .replaceAll(PATH, '…')
@@ -68,8 +71,8 @@ const textOf = (
 };
 
 /**
- * Treats the placeholders as equal, because one item's message may have a number where another's
- * has a word or path.
+ * Returns the key by which normalized messages are compared. `N` and `…` are treated as equal,
+ * because one item's message may have a number where another's has a word or path.
  */
 const comparable = (text: string): string => text.replaceAll(/\bN\b/g, '…');
 
@@ -94,8 +97,11 @@ interface KnownCause extends GroupedCause {
 }
 
 /**
- * An item's name or value may appear in a message by coincidence, as "file" does in "No such file".
- * Failures are therefore compared with these words left in first, and only then with them removed.
+ * Assigns each failure to a cause, removing as little of its message as possible.
+ *
+ * An item's name or value may appear in a message by coincidence: for an item named "file",
+ * removing the name would garble "No such file". A failure is therefore first compared with the
+ * known causes with these words left in, and they are removed only if nothing matches.
  */
 export class FailureCauses {
   private readonly byText = new Map<string, KnownCause>();

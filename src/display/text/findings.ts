@@ -58,7 +58,10 @@ const textOf = (lines: readonly string[]): string =>
 const command = ({ place }: FindingsView, ...words: string[]): string =>
   shellWords(['flockstep', 'findings', ...place, ...words]);
 
-/** Appends just enough calling frames to distinguish the bug from others with the same title. */
+/**
+ * Returns the bug's title. If other bugs have the same title, appends just enough callers from its
+ * stack trace to distinguish it, as in "… from parse from main".
+ */
 const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string => {
   const depth = sameTitled.reduce((most, { frames }) => {
     const at = bug.frames.findIndex((frame, index) => frame.function !== frames[index]?.function);
@@ -68,8 +71,9 @@ const distinctTitle = (bug: ListedBug, sameTitled: readonly ListedBug[]): string
 };
 
 /**
- * Lists the other source lines at which the bug crashed. Stack overflows are skipped, because their
- * lines may belong to different functions in the recursion.
+ * Lists the other source lines at which the bug crashed, for display after its title. Returns ''
+ * for a stack overflow, whose lines may belong to other functions in the recursion than the one in
+ * the title.
  */
 const otherLinesText = ({ type, lines, frames: [top] }: ListedBug): string => {
   const others = lines.filter((line) => line !== top?.line);

@@ -15,8 +15,8 @@ import { groupBy } from '../../base/records/collections.ts';
 const NAMES_SHOWN = 6;
 const SENTENCES_MAX = 6;
 /**
- * Limits sentences of the form "rank 0 waits for rank 1, which waits for ...", because longer
- * chains are hard to read.
+ * The maximum number of "which" clauses in a sentence such as "rank 0 waits for rank 1, which waits
+ * for ...". Longer chains are hard to read.
  */
 const CHAIN_MAX = 3;
 const HOST_COLUMNS_MAX = 24;
@@ -179,7 +179,10 @@ const unreceivedSentences = ({ members }: GroupStatus): string[] =>
       } in its inbox.`;
     });
 
-/** Returns one phrase per lock, to follow "has held". */
+/**
+ * Returns a phrase for each lock that the member holds, giving its name and for how long. Callers
+ * put "has held" before it.
+ */
 const heldLockTexts = ({ locks = [] }: GroupMemberStatus): string[] =>
   locks.map(({ name, seconds }) => `${describeLock(name)} for ${formatRoughDuration(seconds)}`);
 

@@ -28,7 +28,10 @@ export interface ScreenLine {
   readonly how?: 'red' | 'green' | 'yellow' | 'bold' | 'inverse';
 }
 
-/** A selectable row: a host or a failure. Selecting a host shows the output of its slowest item. */
+/**
+ * A row that the user can select: a host or a failure. Pressing Enter on a host shows the output of
+ * its slowest item.
+ */
 export interface SelectableRow {
   readonly key: string;
   /** The item whose output is shown when the row is opened; null if the host is not running any. */
@@ -164,14 +167,20 @@ const filled = (middle: readonly ScreenLine[], last: string, size: Size): Screen
   return clipped([...visible, { text: last, how: 'yellow' }], size);
 };
 
-/** If the headline is too wide, its advice goes on a second line. */
+/**
+ * If the headline is too wide, it is split at each semicolon, so that advice such as "repeat the
+ * original command to resume" gets its own line.
+ */
 const headLines = (status: Status, columns: number): ScreenLine[] => {
   const head = headline(status);
   const parts = displayWidthOf(head) <= columns ? [head] : head.split('; ');
   return parts.map((text) => ({ text, how: 'bold' }));
 };
 
-/** The member table fills the screen, or half of it if the job also has items. */
+/**
+ * The lines that describe a parallel program (a group). Its table of members may fill the screen,
+ * or half of it if the job also has items.
+ */
 const groupLines = (status: Status, rows: number): ScreenLine[] => {
   const { group, state, iteration } = status;
   const round = iteration === undefined ? [] : [{ text: iterationText(iteration) }];

@@ -64,7 +64,8 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
   const { figures, recent, proofAgeSeconds, exitStatus } = facts;
   const { pending, leased, done, committing, failed } = facts.items;
   const items = { pending, running: leased, done: done + committing, failed };
-  // A master that ended before it read the ledger has no counts to report.
+  // Omit the item counts if they are all zero, unless the job has ended successfully. The master
+  // may not have read the ledger, in which case the zeros would be wrong.
   const areKnown = exitStatus === 0 || Object.values(items).some((count) => count > 0);
   return [
     {
@@ -193,7 +194,8 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
 const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metric[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, crashes, hangs, secondsSinceNewEdge } = campaign;
-  // Omit the age from the final metrics file, which is never updated again.
+  // Omit the time since the last new edge from the final metrics file. That file is never updated
+  // again, so the value would soon be wrong.
   const hasAge = secondsSinceNewEdge !== undefined && exitStatus === null;
   return [
     {

@@ -29,7 +29,10 @@ const membersOf = (outcome: QualificationOutcome): Qualification['members'] =>
 export interface QualificationContext {
   readonly run: string;
   readonly masters: number;
-  /** Time since the command began; used if the outcome has no summary. */
+  /**
+   * Time since the command started. Used as a fallback if the `QualificationOutcome` has no
+   * `summary`, which normally provides the elapsed time.
+   */
   readonly elapsedMs: number;
 }
 
@@ -50,8 +53,9 @@ export const qualificationOf = (
     schema: 'flockstep-qualification-v1',
     exitCode,
     error: error === null ? null : { ...error },
-    // Use the exit code rather than the proof's own result, because a failure in the masters' final
-    // exchange of messages invalidates the proof.
+    // Use the exit code rather than the proof's own result. The masters exchange messages once more
+    // after the proof, and if that fails, the lock does not count as verified even though the proof
+    // passed.
     verified: exitCode === 0,
     ...(result?.lock === undefined ? {} : { lock: result.lock }),
     clients: result?.clients ?? 0,

@@ -41,7 +41,8 @@ export interface TextContext {
   /** The error message of each failed command, by item key. */
   readonly messages?: ReadonlyMap<string, FailureMessage>;
   /**
-   * For each limit, the number of items that were terminated at that limit but accepted as done.
+   * How many items were terminated at the time limit, and how many at the memory limit, but still
+   * count as done because the user chose to accept that outcome.
    */
   readonly limitEnds?: Readonly<Record<LimitName, number>> | null | undefined;
   /** Width of the terminal, for wrapping long messages. Without it they are not wrapped. */
@@ -59,7 +60,7 @@ const keepEnd = (text: string, columns: number): string =>
 const keepStart = (text: string, columns: number): string =>
   text.length <= columns ? text : `${text.slice(0, columns - 1)}…`;
 
-/** Formats the numbers of done, failed and remaining items. */
+/** Formats the numbers of done and failed items. */
 const finishedCounts = ({ published, failed }: Report): string =>
   `${published} done${failed === 0 ? '' : `, ${failed} failed`}`;
 
@@ -117,8 +118,9 @@ const limitEndsText = ({ limitEnds }: TextContext): string => {
 };
 
 /**
- * Reports how many items ran in this run. Empty unless the run resumed a job and every master has
- * reported its counts.
+ * Returns the suffix "; N ran this time", which distinguishes a resumed run's work from that of
+ * earlier runs. Returns '' if the job is new or an exploration, if nothing ran, if the run ended
+ * with an error, or if any master's counts are missing.
  */
 const ranText = ({ resumed, attempts, error, campaign, perMaster, masters }: Report): string => {
   if (!resumed || attempts === 0 || error !== null || campaign !== undefined) return '';
@@ -263,8 +265,10 @@ const campaignRows = ({ campaign, published }: Report, { output }: TextContext):
 };
 
 /**
- * Describes items outside the current selection. Results that are no longer current are normally
- * omitted, because the run that deselected them already reported them (runner/master/changes.ts).
+ * Describes the items outside the current selection. Items that are set aside are always mentioned.
+ * Results that are no longer current are mentioned only in verbose mode or if the run did not
+ * finish listing its inputs, because the run that deselected them has already reported them
+ * (runner/master/changes.ts).
  */
 const outsideRows = (report: Report, { isVerbose }: TextContext): string[] => {
   const { incomplete, setAside = 0 } = report;

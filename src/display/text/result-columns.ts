@@ -13,9 +13,10 @@ import { momentText } from './time.ts';
 export type Cell = string | number | ResultField | null;
 
 /**
- * Determines whether a column is shown when `--columns` is not given. A function creates a
- * predicate, which is called on each row in turn and may keep state. The column is shown if the
- * predicate is true for any row.
+ * Determines whether a column is shown when `--columns` is not given. The value is either 'always'
+ * or a factory that returns a predicate. The predicate is called on each row in turn, and the
+ * column is shown if it returns true for any of them. The factory lets a predicate remember earlier
+ * rows, as in `ifLimitMatters`.
  */
 export type ColumnVisibility = 'always' | (() => (row: ItemResult) => boolean);
 
@@ -96,8 +97,8 @@ const ifLimitMatters =
 /** In CSV and JSON Lines output, the parameter columns follow this column. */
 export const LAST_BEFORE_PARAMETERS = 'input';
 /**
- * `--fields` inserts the field columns after this column or, if it is not shown, after the built-in
- * columns that precede it.
+ * The columns that `--fields` adds are inserted after the built-in column with this name. If that
+ * column is hidden, they are inserted where it would have been.
  */
 export const LAST_BEFORE_FIELDS = 'origin';
 

@@ -31,7 +31,7 @@ const STATES: Readonly<Record<Status['state'], string>> = {
   resumable: 'no master is working on it; repeat the original command to resume',
 };
 
-/** The age of the last heartbeat is omitted if it is less than this. */
+/** The headline omits "seen … ago" if the latest heartbeat is less than this many seconds old. */
 const NOW_SECONDS = 1;
 
 const isStopping = ({ state, masters }: Status): boolean =>
@@ -182,8 +182,8 @@ const failureLines = (failures: readonly StatusFailure[], columns: number): stri
 const LINE_CHARACTERS_SHOWN = 2_000;
 
 /**
- * Truncates a long command line. The parentheses cause a shell syntax error, so the truncated line
- * cannot be run by accident.
+ * Truncates a long command line. The appended note is in parentheses, which are a syntax error in a
+ * shell, so a user who copies the truncated line cannot run it by accident.
  */
 const truncateCommandLine = (text: string): string =>
   text.length > LINE_CHARACTERS_SHOWN
@@ -222,7 +222,8 @@ export const formatStatus = (status: Status, columns: number): string => {
       ...commandLines(status),
       '',
     ].join('\n');
-  // Per-host activity is available only from the overview file that the root master publishes.
+  // The table of hosts needs each master's worker count. That is present only if the status was
+  // read from the overview, a summary file that the root master writes while the job runs.
   const hasOverview = state === 'running' && masters.some(({ workers }) => workers !== undefined);
   const silent = masters.filter(({ alive, lifecycle }) => !alive && lifecycle !== 'left');
   const group = state === 'running' ? status.group : undefined;

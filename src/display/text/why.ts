@@ -109,8 +109,9 @@ const proofRemedy = (
   reported: string,
   dir: string,
 ): string => {
-  // Suggest a subdirectory. In the job's own directory, `qualify` would start a new view, which
-  // would hide the current view's failure.
+  // Suggest running `qualify` in a subdirectory. In the job's own directory, it would create a new
+  // view, and the job's failure would no longer be reported, because it is recorded with the
+  // previous view.
   const place = ['--create', '--dir', `${dir}/.qualify`];
   const size = String(Math.max(2, hosts.length));
   const where =

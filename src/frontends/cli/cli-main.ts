@@ -1,7 +1,9 @@
 /**
- * The entry point of `flockstep`. It is bundled as CommonJS, so that it runs before Node creates
- * its thread pool. An agent, or a command that reads a job from a file server, can therefore set
- * the pool size itself instead of relying on its parent process.
+ * The entry point of `flockstep`. It sets the size of Node's I/O thread pool for an agent, or for a
+ * command that reads a job from a file server, and then loads the CLI.
+ *
+ * The size cannot change once the pool exists. This file is therefore bundled as CommonJS, which
+ * Node runs before it creates the pool. Otherwise, the parent process would have to set the size.
  */
 import './require-node.ts';
 import { join } from 'node:path';

@@ -36,12 +36,19 @@ export type Perform = (parsed: Parsed) => Promise<number>;
 /** The commands of one bundle. */
 export interface Commands {
   readonly perform: Perform;
-  /** Required if any of the subcommands runs a user's command. */
+  /**
+   * Shared setup for subcommands that run a user's command, such as `run`. Required if the bundle
+   * contains any of them.
+   */
   readonly withUserCommand?: typeof withUserCommand;
   readonly executor?: (words: readonly string[]) => Promise<number>;
 }
 
-/** When several processes receive the same command line, only rank 0 prints warnings about it. */
+/**
+ * Whether this process should print warnings about its command line. To avoid duplicates, only rank
+ * 0 does. A master started by `run --masters` or `submit` does not, because that command has
+ * already printed them.
+ */
 const isFirstWithLine = ({ values, command }: Parsed): boolean => {
   if (values.parent !== undefined || values.allocation !== undefined) return false;
   const launched = command.flags.includes('run-id') ? placementOf(process.env) : null;
@@ -99,7 +106,8 @@ const dispatchCommand = async (commands: Commands, words: readonly string[]): Pr
       return 2;
     }
     if (executor !== undefined && isExecutor(words)) return await executor(words);
-    // `--placement` is internal too; flockstep.mpi uses it.
+    // `--placement` is an internal option, with which flockstep.mpi asks how many tasks the
+    // launcher started.
     if (words.join() === '--placement') return await printPlacement();
     const result = parse(words, exactEnvironment(), printWarning);
     if (result.kind === 'version') {

@@ -15,16 +15,17 @@ const startsRun = ({ command, values }: Parsed): boolean =>
   ['run', 'master', 'submit'].includes(command.name) && values['dry-run'] !== true;
 
 /**
- * The warning for running as PID 1 in a container. The `flockstep` launcher avoids this
- * (pack/launcher.ts), but running `node main.js` directly does not.
+ * The warning for when Node is PID 1 in a container, where it cannot reap orphaned processes. This
+ * happens only if `node main.js` is run directly, because the `flockstep` wrapper script
+ * (pack/launcher.ts) avoids it.
  */
 const NO_INIT =
   'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
   'start the `flockstep` command instead, or use an init process (docker run --init)';
 
 /**
- * Resolves the meaning of `:::` on the command line, and then calls `start` with the result and any
- * warnings.
+ * Decides whether `:::` supplies item values or is an argument of the user's command, as it may be
+ * for GNU parallel. Then calls `start` with the resulting command line and any warnings about it.
  */
 export const withUserCommand = async (
   typed: Parsed,

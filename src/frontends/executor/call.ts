@@ -13,12 +13,16 @@ export interface ExecutorCall {
   /** The digest of the code and the globals that the call uses. */
   readonly version: string;
   /**
-   * A digest that records which containers in the arguments are the same object (aliasing), or ''.
+   * A digest of the aliasing among the arguments, or ''. For example, it distinguishes `f(a, a)`
+   * from `f(a, b)` when `a` and `b` are equal but separate lists.
    */
   readonly shared: string;
   /** A digest of the script's command-line arguments. */
   readonly argv: string;
-  /** Whether an earlier executor in this script submitted the same code with different values. */
+  /**
+   * Whether an earlier executor in this script submitted the same function with different values of
+   * the variables that it uses. If so, the call must not reuse a result from another `version`.
+   */
   readonly isVariant: boolean;
   /** The two command-line arguments from which the worker loads the function and its arguments. */
   readonly function: string;

@@ -12,8 +12,9 @@ import type { ExecutorCall } from './call.ts';
 export type ExecutorRequest =
   | ({ readonly type: 'call' } & ExecutorCall)
   /**
-   * `cancel` cancels the calls at once. `abandon` cancels them after a short delay, unless `leave`
-   * arrives first, as it does when Ctrl-C interrupts a loop over results.
+   * `cancel` cancels the calls at once. `abandon` means that the program has stopped waiting for
+   * their results, and cancels them after a short delay. If `leave` arrives during that delay, the
+   * program is exiting, for example after Ctrl-C, and the calls are not cancelled.
    */
   | { readonly type: 'cancel' | 'abandon'; readonly ids: readonly number[] }
   /**

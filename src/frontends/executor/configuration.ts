@@ -1,6 +1,6 @@
 /**
- * Builds the command configuration of a Python executor's job, and writes the support files in its
- * output directory.
+ * Converts the options of a Python `Executor` into the `master` or `submit` command line that runs
+ * its job, and writes the support files in the output directory.
  */
 import { randomBytes } from 'node:crypto';
 import { basename, join } from 'node:path';
@@ -117,10 +117,12 @@ export class ExecutorConfiguration {
   }
 
   /**
-   * Builds the command line that starts a run. All items are added through requests, so --each-line
-   * gets an empty file whose name only serves to identify the run's selection. By default the name
-   * is new, which sets aside the calls of earlier runs. Pass an earlier run's file as
-   * `continuedList` to keep that run's calls selected.
+   * Builds the command line that starts a run.
+   *
+   * The executor adds its calls later, as `flockstep add` does, so the only input option is
+   * --each-line with an empty file. The file's name matters, because added items stay selected only
+   * while the input options are unchanged. By default the name is new, which sets aside the calls
+   * of earlier runs. To keep an earlier run's calls selected, pass its file as `continuedList`.
    */
   async prepareRun(more: JobFlags, continuedList?: string): Promise<Parsed & { list: string }> {
     const name = basename(continuedList ?? `run-${randomBytes(8).toString('hex')}.list`);

@@ -14,9 +14,9 @@ import { doneIn, splitIntoExplicitSets } from '../../runner/steering/rules/reuse
 import { storeAdd, storeCancel } from '../../runner/steering/store.ts';
 
 /**
- * Resolves to the items that an active submission may still run. If the submission was stopped
- * while still queued, its calls are cancelled instead, because the next run would otherwise pick
- * them up.
+ * Resolves to the keys of the calls that an active submission may still run. If the submission was
+ * stopped before any of its batch jobs started, this cancels its calls instead, because the next
+ * run would otherwise execute them.
  */
 export const takeOverCalls = async (directory: RealDirectory): Promise<string[]> => {
   if ((await StoredSubmission.open(directory)) === null) return [];
@@ -38,14 +38,14 @@ export const takeOverCalls = async (directory: RealDirectory): Promise<string[]>
 };
 
 /**
- * Keeps an active submission's reused calls selected. Call this before a script that runs locally
- * starts a new selection.
+ * Prevents a script that runs locally from changing which calls an active submission treats as
+ * current. Call this before the local script starts its run.
  *
- * The submitting script may have stored a request of the form "select all done calls of the last
- * selection, except these", which each later batch job reapplies. When the local script repeats one
- * of those calls, the call moves to a newer selection, and the request no longer matches it. To
- * prevent this, the function stores the explicit keys of all calls that such requests currently
- * match.
+ * Suppose that script A submitted batch jobs, and reused many stored results. To keep those calls
+ * current, it stored a compact request: "select all done calls of the previous run, except these".
+ * Each of its batch jobs applies that request again at startup. If local script B repeats one of
+ * the calls in the meantime, the call belongs to B's run, and A's request no longer matches it.
+ * This function therefore stores additional requests that list the matching calls by key.
  */
 export const storeReusedCallKeys = async (directory: RealDirectory): Promise<void> => {
   const submission = await openSubmission(directory);
@@ -54,8 +54,8 @@ export const storeReusedCallKeys = async (directory: RealDirectory): Promise<voi
   const { ports, view } = job;
   const { selection } = await lastSelection(directory, view.epoch);
   const run = { epoch: view.epoch, selection };
-  // If the last selection does not belong to the submission, an earlier local script has already
-  // stored the keys.
+  // If the last run was not one of the submission's batch jobs, it was another local script, which
+  // has already stored the keys.
   if (!(await belongsTo(directory, run))([submission.record.view + 1])) return;
   const end = await readLogEnd(ports, run.epoch);
   const keys = new Set<string>();

@@ -20,9 +20,12 @@ export class EditedOutputs {
   private readonly saved: SavedPaths;
   private readonly files: PythonFiles;
   private readonly queue = new SerialQueue();
-  /** The edited files that have no backup yet. Null if a new search is needed. */
+  /**
+   * The edited files that have no backup yet. Null if `saveBefore` must search for edited files
+   * again.
+   */
   private unsaved: EditedOutput[] | null = null;
-  /** The calls that may have run since the last search. */
+  /** The item keys of the calls that may have run since the last search for edited files. */
   private readonly started: string[] = [];
   private otherBytes = 0;
 
@@ -32,8 +35,9 @@ export class EditedOutputs {
   }
 
   /**
-   * Await this before letting these items run. If a backup fails, rejects with an error that names
-   * the file.
+   * Backs up edited files, and must complete before `items` may run. Files that these calls wrote
+   * earlier are always backed up; those of other calls only up to a total of BACKUP_BYTES_MAX. If a
+   * backup fails, rejects with an error that names the file.
    */
   saveBefore(items: readonly string[]): Promise<void> {
     return this.queue.run(async () => {

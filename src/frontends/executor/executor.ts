@@ -35,12 +35,15 @@ import { SubmittedNodes } from './submitted-nodes.ts';
 import { endRemovals } from '../../jobs/store/removal-fence.ts';
 import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-files.ts';
 
-/** Submitted jobs are polled less often, because each poll lists every shard and they have many. */
+/**
+ * The ranges of intervals at which the ledger is polled. With batch jobs (`nodes`), the intervals
+ * are longer, because the ledger then has many shards, and each poll lists all of them.
+ */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
 const ABANDON_DELAY_MS = 200;
 /**
- * How long an exiting program waits for its master to mark the calls whose stored results it reused
- * as current.
+ * Calls that reuse a stored result are added to the run's selection later, in one batch. This
+ * limits how long an exiting program waits for its master to apply that batch.
  */
 const REUSE_FLUSH_MS_MAX = 5_000;
 
@@ -62,11 +65,14 @@ class Session {
   private phase: 'open' | 'close' | 'leave' = 'open';
   private mayAwaitFlush = true;
   /**
-   * Incoming requests, in order. They are queued while the stored outcomes of earlier calls are
-   * being read.
+   * Messages from the Python program that have not been handled yet, in order. They queue up
+   * because handling a call may first require reading its stored outcome.
    */
   private readonly inbox: ExecutorRequest[] = [];
-  /** The local master's copy of the ledger, which saves the first poll from reading it again. */
+  /**
+   * The ledger as the master in this process has already read it. The first poll starts from this
+   * copy, instead of reading the files again.
+   */
   private masterLedger: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
   private news = deferred();

@@ -2,8 +2,8 @@
  * Decides whether a Python call can reuse a stored outcome and, if not, which item runs it.
  *
  * An item's key encodes the call's identity (function and arguments), the version of its code and a
- * rerun counter, so the keys in the ledger are enough to reconstruct a call's history
- * (base/records/items/python-call.ts).
+ * rerun counter (`generation`), so the keys in the ledger are enough to reconstruct a call's
+ * history (base/records/items/python-call.ts).
  */
 import type { EndedItem, ItemChange } from '../../runner/ledger/shard/follower.ts';
 import {
@@ -104,14 +104,16 @@ export class CallHistory {
     if (latest === undefined) return { item: callKeyOf(identity, version, 0) };
     const again = { item: callKeyOf(identity, version, generationIn(latest) + 1) };
     const updates = this.rerun === 'changed';
-    // Continue an interrupted rerun, or the program would get a mix of old and new results.
+    // If an earlier program already added the item for a rerun, that rerun was interrupted.
+    // Continue it even without --rerun, or this program would get a mix of old and new results.
     if (this.rerun === 'all' || this.stored.has(again.item)) return again;
     if (own === undefined && (updates || call.isVariant)) return again;
     const kept = this.stored.done(own ?? latest);
     const outcome = this.stored.read(kept, call);
     const isOlder = kept.item !== latest;
-    // Rerun if an older version's result is missing, because `gc --replaced` removes such results
-    // routinely.
+    // A lost result is normally reported to the program. Run the call again instead if failures are
+    // being retried, or if a result from another code version had replaced this one, because
+    // `gc --replaced` routinely removes replaced results.
     if (outcome?.loss !== undefined && (isOlder || this.retriesFailed)) return again;
     return updates && isStale(outcome) ? again : { item: kept.item, kept, outcome, isOlder };
   }

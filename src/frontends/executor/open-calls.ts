@@ -33,8 +33,8 @@ import type { ItemState } from '../../base/records/items/item.ts';
 import { attemptIn } from '../../base/records/result.ts';
 
 /**
- * A record that is still not visible after this long is assumed to be deleted. The limit exceeds an
- * NFS client's directory cache time.
+ * How long to wait for a finished call's result record to become visible on this host, before
+ * assuming that it was deleted. This exceeds the time for which an NFS client caches a directory.
  */
 const UNSEEN_MS_MAX = 65_000;
 
@@ -83,10 +83,12 @@ const doneItem = (epoch: string, item: string, state: ItemState): EndedItem => (
 });
 
 /**
- * Yields the items that had already finished at the first poll. They are taken from the shard's
- * current state, which avoids reading every ledger transaction for their completion records
- * (`ending`), the details of how each item finished. Only failed items need those details. They are
- * loaded lazily, from the item's result record if possible, and otherwise by searching the ledger.
+ * Yields the finished items of a shard, using only its current state.
+ *
+ * That state lacks each item's completion record (`ending`), which has details such as the exit
+ * status and host. Finding those records in the ledger would mean reading every transaction, and
+ * only failed items need them. They are therefore loaded on first access: from the item's result
+ * file if possible, and otherwise by searching the ledger.
  */
 function* finishedItemsIn(
   shard: ShardState,
@@ -133,8 +135,8 @@ export class OpenCalls {
   private readonly byId = new Map<number, OpenCall>();
   private readonly byItem = new Map<string, OpenCall>();
   /**
-   * For each call identity, the latest unfinished item that an earlier program submitted to batch
-   * jobs.
+   * Unfinished calls that an earlier program submitted to batch jobs. Maps each call's identity, a
+   * digest of its function name and arguments, to the key of its latest item.
    */
   private readonly inherited = new Map<string, string>();
   /** Finished calls whose records are not yet visible on this host. */
@@ -176,8 +178,8 @@ export class OpenCalls {
   }
 
   /**
-   * Loads the items that have already finished. Call this after the first poll, which does not
-   * report them as changes.
+   * Loads the items that have already finished. Call this after the ledger is first read, because
+   * `note` is only called for later changes.
    */
   loadFinished(directory: SharedDirectory): void {
     for (const shard of this.states())
@@ -185,7 +187,8 @@ export class OpenCalls {
   }
 
   /**
-   * Clears cached file states, because the script or another program may have changed the files.
+   * Clears the cached metadata of the files that calls read or wrote, because the script or another
+   * program may have changed them.
    */
   expireFiles(): void {
     this.files.expire();
@@ -247,8 +250,9 @@ export class OpenCalls {
   }
 
   /**
-   * Notifies the program of calls that have started. A master also leases items in advance and
-   * starts them in order, so only its first `workers` leases count as running.
+   * Notifies the program of calls that have started. The ledger shows only leases, and a master may
+   * lease more items than it can run at once. It starts them in order, so its first `workers`
+   * leases are assumed to be running.
    */
   reportRunningCalls(workers: number): void {
     const held = this.states().flatMap(({ leased, items }) =>
@@ -308,8 +312,8 @@ export class OpenCalls {
     if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)
       return void this.undelivered.push(open);
     if (outcome?.doubt !== 'argv') return this.send(open, outcome ?? { line: '' });
-    // An earlier script added this item, so it ran with that script's command-line arguments. Run
-    // the call again.
+    // The result depends on `sys.argv`, but the item was added by an earlier script, and ran with
+    // different command-line arguments. Run the call again as a new item.
     this.run({ call, name, item: callKeyOf(call.identity, call.version, generationIn(item) + 1) });
   }
 

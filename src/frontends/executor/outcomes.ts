@@ -33,7 +33,14 @@ export const HOST_FAILED = 69;
 const STDERR_LINES = 20;
 const ID_DIGITS = 12;
 
-/** Why a stored outcome may differ from that of a new run. */
+/**
+ * Why running the call again might not reproduce its stored outcome:
+ * - `code`: the function's code has changed.
+ * - `argv`: the script's command-line arguments have changed.
+ * - `file`: a file that the call read or wrote has changed.
+ * - `sharing`: the arguments are equal, but differ in which parts are the same object.
+ * - `failure`: the outcome is a failure from an earlier run.
+ */
 type Doubt = 'code' | 'argv' | 'file' | 'sharing' | 'failure';
 
 export interface ExecutorOutcome {
@@ -51,7 +58,10 @@ export interface ExecutorOutcome {
   readonly doubt?: Doubt;
   /** If `doubt` is 'file': one of the files that changed. */
   readonly file?: string;
-  /** If `doubt` is 'code': the names of the stored and the current function pickles. */
+  /**
+   * If `doubt` is 'code': the names of two pickles of the function, first the version that produced
+   * the outcome, then the current one.
+   */
   readonly functions?: readonly [string | null, string];
   readonly failure?: {
     readonly item: string;
@@ -157,7 +167,10 @@ export class Outcomes {
     return this.stored.get(item)?.token === token;
   }
 
-  /** Like `ResultRecords.ofAttempt`, but uses the records that `readStored` prefetched. */
+  /**
+   * Returns the result record of an attempt. Uses the copy that `readStored` prefetched, if there
+   * is one, and otherwise reads it from storage.
+   */
   readonly ofAttempt: ResultRecords['ofAttempt'] = (attempt, status) => {
     const reading = this.stored.get(attempt.item);
     const record = reading?.token === attempt.token ? reading.record : 'unseen';
@@ -177,9 +190,10 @@ export class Outcomes {
   }
 
   /**
-   * Reads the result records that are at their expected location; the caller searches for the rest.
-   * Skips cancelled items, and items whose record is available in the ledger: a small record is
-   * held there (`sealed`) until its item is done.
+   * Reads the result records of these items in bulk, keyed by item. Records that are not at their
+   * usual location are omitted, and `readAll` searches for them individually. Cancelled items are
+   * skipped, as are items with `state.sealed`: a small record that the ledger itself holds while
+   * the result is being committed.
    */
   private async readRecords(
     items: readonly EndedItem[],
@@ -236,9 +250,9 @@ export class Outcomes {
         ? withResultSlot(() => readLastLines(resolve(this.output, path), bytes, OUTCOME_BYTES_MAX))
         : null;
     const published = outputLayout.file(sha256);
-    // Try the published path, then the staging area, then the published path again, because the
-    // file may be published between the first two reads. The final lookup also refreshes the NFS
-    // client's cache.
+    // A master moves the output file from a private staging directory to its final path
+    // (`published`), and may do so between two of these reads. Therefore, try the final path both
+    // before and after the staging path. The last attempt also refreshes the NFS client's cache.
     const lines =
       (await read(published)) ??
       (await read(stagedFilesOf(record).find((file) => file.sha256 === sha256)?.path)) ??

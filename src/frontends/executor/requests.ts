@@ -38,8 +38,8 @@ export class CallRequests {
   /** True while requests are being stored, or the masters are being notified of them. */
   isBusy = false;
   /**
-   * True from `flushReused` until the masters have been notified of the calls whose results are
-   * reused.
+   * Calls that reuse a stored result are batched until `flushReused` is called. This is true from
+   * then until the batch has been stored and the masters notified.
    */
   isFlushingReused = false;
   private readonly ports: WritingPorts;
@@ -73,7 +73,10 @@ export class CallRequests {
     this.wake();
   }
 
-  /** Like `select`, but for a done item. The request may be deferred until `flushReused`. */
+  /**
+   * Adds a done item, whose stored result the script reuses, to this run's selection. In a large
+   * job, such items are batched into one compact request, which `flushReused` stores.
+   */
   reuse(item: string, name: string): void {
     if (!this.kept.keep(item)) this.select(finishedItemOf(item, name));
   }

@@ -1,13 +1,14 @@
 /**
  * Batches the Python calls whose stored results a script reuses, so that one compact request can
- * add them all to the current selection. The request's `kept` field can describe them as "all done
+ * add them all to the current selection. Instead of listing them, the request can say "all done
  * items, except these".
  *
- * The request is smallest once the script has submitted all its calls. However, `results` and
- * `status` should show the calls while the script waits for other work, or after it is killed. The
- * request is therefore stored early if either:
- * - no call has arrived for two seconds, and the request is small; or
- * - the batch has waited for WAIT_MS, which is much longer than writing the request takes.
+ * Each reused call removes an exception, so the request is smallest once the script has submitted
+ * all its calls. However, `results` and `status` should show the calls as current while the script
+ * waits for other work, or after it is killed. The request is therefore stored early if either:
+ * - no call has arrived for two seconds, and the request is already small; or
+ * - the batch has waited 30 s plus 1 ms per call (WAIT_MS). By then, even a large request adds
+ *   little to the elapsed time.
  */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { KEPT_ITEMS_MIN } from '../../runner/ledger/selection/selector.ts';

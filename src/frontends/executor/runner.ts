@@ -24,8 +24,9 @@ export interface Runner {
    */
   readLedger?(): Promise<readonly ShardState[]>;
   /**
-   * Resolves once requests can be stored in the job. Resolves to null if that would require
-   * submitting batch jobs, and `hasWork` is false.
+   * Prepares the job to receive requests, submitting batch jobs if necessary, and resolves to the
+   * job and selection that they should address. If `hasWork` is false, no batch jobs are submitted,
+   * and the result is null if none have been yet.
    */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
   /** Prompts the masters to apply all requests up to and including this one. */

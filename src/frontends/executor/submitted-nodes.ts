@@ -61,9 +61,9 @@ export class SubmittedNodes implements Runner {
       throw new FlockstepError('E_DIRECTORY', `the job in ${this.line.output} was removed`);
     const { view, continues } = submission.record;
     const epoch = (await findJob(directory))?.view.epoch ?? submission.firstEpoch;
-    // Choose the selection to which the calls are added. Until the first batch job starts, it is
-    // the next selection, which that batch job will create. Afterwards it is the current one,
-    // because the next may belong to another program.
+    // Choose the selection to which the calls are added. The first batch job creates a new
+    // selection when it starts, so until then, address that future selection. Afterwards, use the
+    // current one, because any later selection may belong to another program's run.
     const hasStarted =
       continues !== undefined || (await lastSelection(directory, epoch)).selection > view;
     return hasStarted ? { epoch } : { epoch, nextSelection: view + 1 };

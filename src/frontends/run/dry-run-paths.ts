@@ -1,6 +1,7 @@
 /**
- * The part of `--dry-run` that classifies each path in the command (compared, output or not
- * compared), and reports what would happen to existing output.
+ * The part of `--dry-run` that reports on the paths in the command. Each is classified as
+ * "compared" (a change to it makes results outdated), "output" or "not compared". It also reports
+ * what a run would do to existing output.
  */
 import {
   classOf,
@@ -40,8 +41,9 @@ export const classifiedPathsIn = async (
   const wordsOf = wordsHere(master, Object.values(shared).flatMap(companionsOf));
   const programs = await programFiles(command, undefined, workdir);
   const found = await findPaths([...first, ...(job?.listed ?? [])], wordsOf, programs);
-  // Whether the run would reuse results of the current command. If so, a path can be compared only
-  // if those results recorded it.
+  // Whether the run would reuse results of the current command. If so, a path counts as compared
+  // only if its state was recorded with those results, because there is otherwise nothing to
+  // compare it with.
   const keepsResults =
     job !== undefined &&
     job.done.count > 0 &&
@@ -60,8 +62,9 @@ export const classifiedPathsIn = async (
 };
 
 /**
- * Formats the paths by class. Ambiguous paths and oversized directories are omitted, because the
- * job's notices already report them.
+ * Returns the lines that list the paths of each class. Omits paths that could be either input or
+ * output, and directories too large to compare, because the dry run prints separate warnings about
+ * them.
  */
 export const pathLines = (
   all: readonly ClassifiedPath[],

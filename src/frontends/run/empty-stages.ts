@@ -1,4 +1,7 @@
-/** Removes the empty staging directories that a finished job leaves in its output directory. */
+/**
+ * Removes the empty staging directories that a finished job leaves in its output directory. They
+ * hold each attempt's files until its result is published.
+ */
 import { join } from 'node:path';
 import { isDirectoryAt, removeEmptyDirectory } from '../../host/fs/durable.ts';
 import { callsFor } from '../../host/fs/file-calls.ts';

@@ -141,8 +141,9 @@ const hybridOf = (values: FlagValues, settings: Settings): Pick<ExploreOptions, 
 };
 
 /**
- * Subtracts one CPU per fuzzer. A task of a Slurm job step has only its share of the host's CPUs,
- * so it subtracts only its share of the fuzzers.
+ * Returns the number of CPUs left for workers, after reserving one for each fuzzer on the host.
+ * Under Slurm, `cpus` may be only this task's share of the host. The fuzzers are then divided among
+ * the host's tasks too.
  */
 export const cpusAfterFuzzers = (cpus: number, fuzzers: number, launched: Launched): number => {
   const isOfHost = launched.kind === 'task' && launched.placement.localSize !== null;

@@ -14,7 +14,10 @@ const LOST_CHARACTERS_MAX = 4_000;
 
 type Counted = Pick<Figures, 'renewals' | 'calls'>;
 
-/** Adds the counts from before the master last rejoined, so that no counter ever decreases. */
+/**
+ * A master's counters restart from zero when it is dropped and rejoins. This adds the earlier
+ * totals (`before`), so that the published counters never decrease.
+ */
 const accumulateCounters = (before: Counted, { renewals, calls }: MasterCounters): Counted => {
   const { resent = 0, replayed = 0 } = before.calls ?? {};
   const sums = { ...calls, resent: calls.resent + resent, replayed: calls.replayed + replayed };

@@ -1,7 +1,8 @@
 /**
- * The watchdog thread that guard.ts starts. It keeps working while the main event loop is blocked:
- * it warns about a file server outage, and kills the process at the deadline or on a second stop
- * request.
+ * The watchdog thread that guard.ts starts. It keeps running while the main event loop is blocked,
+ * typically in a call to an unresponsive file server. It warns about the outage, and kills the
+ * process if the call exceeds its deadline or the user asks to stop a second time, for example with
+ * another Ctrl-C.
  */
 import { workerData } from 'node:worker_threads';
 import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
@@ -12,7 +13,8 @@ import { SignalCounter } from './signal-counter.ts';
 import { printInBackground } from './background-print.ts';
 
 /**
- * How long an immediate stop may take during an outage, in addition to the commands' grace period.
+ * How long the process may take to exit after a second stop request during an outage, before it is
+ * killed. This is in addition to the time that commands get between TERM and KILL.
  */
 const STOP_MS_MAX = 3_000;
 

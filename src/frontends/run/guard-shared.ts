@@ -40,11 +40,12 @@ export interface GuardData {
 const CLOSE_MS = 300;
 
 /**
- * Starts closing all files before the process is killed. Otherwise, the kernel closes them during
- * exit and waits indefinitely for an unresponsive NFS server, so the process neither exits nor
- * releases its pipes. A close that is already in progress, however, is interrupted by SIGKILL.
- * Standard streams and sockets are closed immediately, so that other processes see end of file even
- * if a thread is stuck in an uninterruptible call.
+ * Starts closing all files, so that the SIGKILL that follows can end the process. Files that are
+ * still open are closed by the kernel during exit, which waits indefinitely for an unresponsive NFS
+ * server. A `close` call that is already in progress, by contrast, is interrupted by SIGKILL.
+ *
+ * Standard streams and sockets are closed synchronously, so that other processes see end of file
+ * even if an uninterruptible call keeps this process alive.
  */
 const startClosingFiles = (): void => {
   for (const name of readdirSync('/proc/self/fd')) {
@@ -58,9 +59,9 @@ const startClosingFiles = (): void => {
 };
 
 /**
- * Prints the text and kills this process. `isHeld` means that the main thread cannot run any other
- * code. Files are closed first only in that case, because a running main thread might write to a
- * descriptor that has been closed and reused.
+ * Prints the text and kills this process. `isHeld` must be true only if the main thread cannot run
+ * other code, because it is either the caller or is being kept blocked. Only then are the files
+ * closed first: a running main thread might write to a descriptor that has been closed and reused.
  */
 export const killWith = (text: string, isHeld = isMainThread): void => {
   try {

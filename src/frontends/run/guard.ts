@@ -91,8 +91,8 @@ export const guardDirectories = (directories: readonly string[], deadlineMs: num
 };
 
 /**
- * Prints the start and end of each outage, even with --quiet, and allows a stop request to
- * interrupt the wait.
+ * Prints a message when a file server outage starts and ends, even with --quiet. Also makes the
+ * watchdog thread handle stop signals during an outage.
  */
 const reportOutages = (): void => {
   if (Atomics.exchange(slots, SLOTS.ridesOutOutages, 1) === 1) return;
@@ -137,7 +137,10 @@ export const guardEventLoop = (): (() => void) => {
   return () => void Atomics.sub(slots, SLOTS.masters, 1);
 };
 
-/** Kills the process if an outage keeps it from obeying the second stop request. */
+/**
+ * Reports stop requests to the watchdog thread, so that it can kill the process if a file server
+ * outage prevents it from exiting after a second Ctrl-C or TERM.
+ */
 export const guardStop = (
   { drain, now }: StopRequests,
   killGraceMs = COMMAND_DEFAULTS.killGraceMs,

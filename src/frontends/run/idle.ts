@@ -1,11 +1,12 @@
 /**
- * Implements `--leave-idle`: a master leaves once it has had no running commands, and no items have
- * been waiting for a host, for the given time.
+ * Implements `--leave-idle`: a master leaves the job once it has been idle for the given time. It
+ * is idle while it runs no commands and no items are waiting to run.
  *
- * At least one master always stays. The root master leaves only while another master holds an item,
- * and a master that holds an item is not idle. With `--watch`, the root master is therefore the one
- * that stays to wait for new files. A master also stays if all the others are leaving, because the
- * job would otherwise stop.
+ * Two rules ensure that at least one master stays:
+ * - The root master leaves only while an item is leased, so that the master working on that item
+ *   remains. When a `--watch` job runs out of items, the root master therefore stays to wait for
+ *   new files.
+ * - A master does not leave if all the others are already leaving.
  */
 import type { runMaster } from '../../runner/master/master.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
@@ -20,8 +21,9 @@ export const eitherSignal = (given: AbortSignal | undefined, own: AbortControlle
   given === undefined ? own.signal : AbortSignal.any([given, own.signal]);
 
 /**
- * Whether items are waiting for a host. Items that are too large for every host do not count: they
- * stay pending until all other items finish, and need no node in the meantime.
+ * Whether any waiting items could use a free host. Items that need more resources than any host has
+ * do not count: they stay pending until all other items finish, so keeping a node for them would
+ * waste it.
  */
 export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean =>
   pending > 0 && areAllTooLarge?.() !== true;

@@ -68,8 +68,9 @@ export const endOf = (
     readonly status: number | null;
     readonly signal: string | null;
     /**
-     * The stop signal that this process sent, if any. A master that is still loading has no handler
-     * and dies from this signal, but is not reported as lost.
+     * The stop signal that this process sent to the master, if any. A master that is still starting
+     * up has no handler yet, so the signal kills it. That counts as a requested stop, not as a lost
+     * master.
      */
     readonly asked?: string | null;
   },
@@ -99,8 +100,9 @@ const readReport = (text: string): Report | null => {
 type Descriptor = 'inherit' | 'ignore';
 
 /**
- * The descriptors that a master inherits to read lists: standard input only for the root, and the
- * pipes of process substitution, `<(…)`, for all.
+ * Chooses which file descriptors a master inherits, so that it can read piped input lists. Only
+ * rank 0 gets standard input. All masters get the descriptors of a process substitution, such as
+ * `--input <(find …)`.
  */
 const inputDescriptors = (settings: Settings, rank: number): Descriptor[] => {
   const { input, values } = settings;
@@ -207,10 +209,11 @@ class LocalMaster {
 }
 
 /**
- * Forwards the first two stop signals, and kills the masters on the third. With --shutdown-grace,
- * CONT is forwarded too, because the masters use it to recognize Slurm's early warning of the time
- * limit. They would otherwise assume that the batch job is about to be killed, and terminate their
- * commands.
+ * Forwards the first two stop signals, and kills the masters on the third.
+ *
+ * With --shutdown-grace, CONT is forwarded too. Slurm sends CONT before the TERM that warns of an
+ * approaching time limit, and the masters rely on that sequence to recognize the warning. Without
+ * it, they would assume that KILL is imminent, and terminate their commands.
  */
 const forwardSignals = (masters: readonly LocalMaster[], hasGrace: boolean): (() => void) => {
   let requests = 0;
@@ -256,8 +259,8 @@ export const runLocalMasters = async (
 };
 
 /**
- * Builds the run's report from the root master's or, failing that, from the most complete one
- * available.
+ * Builds the report for the whole run. It is based on rank 0's report, unless that master produced
+ * none, or left before the others finished the job.
  */
 export const combinedReport = (run: LocalRun): Report | null => {
   const known = run.ends.flatMap((end) => (end.report === null ? [] : [end.report]));

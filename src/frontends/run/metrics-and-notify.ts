@@ -90,8 +90,8 @@ export class MetricsAndNotify {
    */
   async end(report: Report, message: string | null): Promise<void> {
     const event = endEvent(report, this.isTimeUp);
-    // Send pending bug notifications first, so that a command that retains only the latest message
-    // ends up with the final one.
+    // Send pending bug notifications first, so that the end of the run is the last message. This
+    // matters for a --notify command that overwrites a status file, for example.
     await this.bugs?.settled();
     if (message !== null && this.notifier !== null && (await this.mayNotify?.(event)) !== false)
       this.notifier.notify({

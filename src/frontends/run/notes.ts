@@ -61,8 +61,9 @@ export class Notes {
   }
 
   /**
-   * Wraps the ports to track the master's ID (incarnation), which changes when it rejoins. Each ID
-   * gets its own notes file.
+   * Returns `ports`, the master's interfaces to the host, with its ID generator wrapped so that
+   * this class sees each new ID (`incarnation`). A master gets a new ID when it rejoins after being
+   * dropped, and each ID has its own notes file.
    */
   follow(ports: MasterPorts): MasterPorts {
     const { incarnation, nextIncarnation } = ports;

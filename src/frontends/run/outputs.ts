@@ -2,10 +2,11 @@
  * Implements `--print` and `--joblog`: prints the whole output of each finished command without
  * interleaving, and adds a line to the job log.
  *
- * A slow reader neither delays the job nor increases memory use, because output beyond
- * WAITING_BYTES_MAX is spilled to files, and long output is streamed. A failed write does not stop
- * the job. Instead, flockstep exits with an error when the job is done (output.ts), and the next
- * run reports the gap (output-gaps.ts).
+ * If standard output is consumed slowly, the job is not delayed, and memory use stays bounded:
+ * queued output beyond WAITING_BYTES_MAX is moved to files, and long output is streamed. A failed
+ * write does not stop the job. Instead, flockstep exits with an error at the end
+ * (frontends/terminal/output.ts), and the next run warns that some output is missing
+ * (output-gaps.ts).
  */
 import { resolve } from 'node:path';
 import { writeFileSync } from 'node:fs';
@@ -114,10 +115,14 @@ export class Outputs {
   /** The masters in `own` that have sent the output of all their items. */
   private readonly complete: MasterId[] = [];
   private readonly failed = new Set<OutputFlag>();
-  /** The kind of lock that the masters use, which the job log must use too. */
+  /**
+   * The kind of file lock that the masters use, such as flock. The lock that serializes writes to
+   * the job log must be of the same kind.
+   */
   private lock: LockKind | null = null;
   /**
-   * The job's epoch, set only between the start of the first master and the opening of the job log.
+   * The job's epoch, saved for `startJoblog` when the first master reports it. It is then reset to
+   * null, so that the job log is opened only once.
    */
   private epochOfJoblog: string | null = null;
   private isEnding = false;
@@ -210,7 +215,10 @@ export class Outputs {
     if (isJobComplete) for (const master of gaps) await removeMarker(dir, master, flag);
   }
 
-  /** Call this after `end`, in the process that reports the end of the job. */
+  /**
+   * Warns if --print omitted items because an earlier run finished them. Call this after `end`, and
+   * only in the process that prints the final report.
+   */
   reportUnprinted(report: Report): void {
     const { context, requested } = this;
     if (!requested.print) return;

@@ -103,7 +103,8 @@ const maxTimeOf = (
 
 const devicesFor = (environment: NodeJS.ProcessEnv): Devices | null => {
   const devices = devicesHere(environment);
-  // Child masters inherit the list, so that they need not query the driver again.
+  // Export the list of GPUs to the environment, so that the masters started by this process need
+  // not query the driver again.
   if (devices !== null) Object.assign(environment, devices.environment([...devices.ids.keys()]));
   return devices;
 };
@@ -149,8 +150,8 @@ export const withResources = (
     wanted,
     capacity,
   );
-  // `run` passes each child master its number of workers but not its share of the host, so divide
-  // the resources here.
+  // A master started by `run --masters N` sees the whole host's resources, but must share them with
+  // the other masters of that `run`. `siblings` is the number to divide them by.
   const siblings = settings.parent === null ? 1 : master.size;
   const needs = itemNeedsOf(values, capacity, { allProcessors: place.processors, siblings });
   const devices = isColumn(perItem)
@@ -168,8 +169,9 @@ export const withResources = (
     ...(all === null ? {} : { devices: { ...devices, all } }),
   };
   const maxTime = maxTimeOf(values['max-time'], process.env);
-  // Memory needs tracking only if --memory-per-item has several values. With one value, the number
-  // of workers already limits the total.
+  // With a list such as --memory-per-item 4G,16G, a retry can need more memory than a first
+  // attempt, so the master must know how much it may allocate in total. With a single value,
+  // limiting the number of workers is enough.
   const memory = (master.memoryPerItemBytes?.length ?? 0) > 1 && {
     memoryCapacityBytes: capacity.memory / capacity.masters / siblings,
   };

@@ -146,8 +146,8 @@ const finalText = (
   limitEnds: TextContext['limitEnds'],
 ): string => {
   const { error, view, exitCode } = report;
-  // Print only the error. If the master never joined a view, the report contains nothing else
-  // anyway.
+  // Print only the error if this master does not report for the run, if --quiet is set, or if it
+  // failed before joining the others and so has nothing else to report.
   if (error !== null && (part === 'failure' || view === null || settings.quiet))
     return errorText(
       new FlockstepError(error.code as ErrorCode, error.message),
@@ -237,8 +237,8 @@ const awaitsSecondCtrlC = ({ quiet, parent, master }: Settings, stop: StopReques
   (parent === null || master.rank === 0);
 
 const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
-  // If the master never joined a view, use the rank that it was started with. If it has none, treat
-  // it as the root.
+  // A master that failed before joining the others has no final rank, so use the rank that it was
+  // started with. If it has neither, assume 0, so that it prints the report.
   const rank = outcome.rank ?? settings.master.rank ?? 0;
   // A root that left or was dropped does not print the report; the root at the end of the job does.
   const isLastRoot = rank === 0 && outcome.othersGoOn !== true;
@@ -355,8 +355,9 @@ const runOne = async (
   await notes.end(outcome);
   let handedOver: string[];
   try {
-    // Start downstream steps before exporting. An export can be slow, and `wait` soon gives up on a
-    // step that has no batch job.
+    // Start downstream steps before running --export, which can be slow. Otherwise,
+    // `flockstep wait` on a downstream step could find it without a batch job for too long, and
+    // conclude that it has stopped.
     handedOver = await handOver(settings, flags, outcome);
   } finally {
     await endedItems?.end();
@@ -450,8 +451,8 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   for (const text of isFirst ? await checkForScriptBuilds(settings.master.explore?.coverage) : [])
     printWarning(text);
   if (bareMemory !== null) await printNotice(bareMemory);
-  // Skip this check in a batch job. `submit` has already done it, and a batch job that starts late
-  // may find an export in progress.
+  // In a batch job, do not validate the export directory. `submit` has already done so, and a batch
+  // job that starts late could see another master's unfinished export there.
   if (settings.exportTo !== null && parsed.values.allocation === undefined)
     checkExport(settings.exportTo, settings);
   if (parsed.values['dry-run'] === true)
@@ -459,7 +460,8 @@ export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promis
   if (notice !== null && isFirst && !settings.quiet) await printNotice(notice);
   if (settings.master.continuesSelection === true && isFirst && !settings.quiet)
     await printNotice('no inputs specified: continuing with those of the last run');
-  // The parent `run` has already checked the limits for all its masters.
+  // Check the limits on open files and processes, unless a parent `run` has already done so for all
+  // its masters.
   if (settings.parent === null)
     checkResources({ masters: settings.localMasters, workers: settings.master.workers });
   const isOnePlace = settings.parent !== null || hasAllMasters(settings);

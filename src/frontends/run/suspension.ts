@@ -20,8 +20,9 @@ const onTstp = (handler: () => void): (() => void) => {
 export const aroundSuspension = (before: () => void, after?: () => void): (() => void) => {
   const suspend = (): void => {
     before();
-    // Re-raise the signal with its default action. `kill` returns after CONT, or immediately if the
-    // process group is orphaned and no shell could resume it.
+    // Suspend this process by raising TSTP again without the handler. `kill` returns once the
+    // process is resumed. If the process group is orphaned, so that no shell could resume it, the
+    // kernel ignores the signal, and `kill` returns at once.
     process.off('SIGTSTP', suspend);
     process.kill(process.pid, 'SIGTSTP');
     process.on('SIGTSTP', suspend);
@@ -50,7 +51,8 @@ const followParent = (parent: number): (() => void) => {
     signalHosts('SIGCONT');
   };
   const remove = onTstp(suspend);
-  // Catch up on a TSTP that was discarded because it arrived while this process was loading.
+  // If the parent is already stopped, Ctrl-Z was pressed before the handler above was installed, so
+  // suspend now.
   if (isStopped()) suspend();
   return remove;
 };

@@ -17,9 +17,12 @@ import { streams } from '../terminal/streams.ts';
 const COLUMNS_UNKNOWN = 80;
 
 export class SharedTerminal {
-  /** Progress that was buffered during `lend`; otherwise null. */
+  /**
+   * Progress text that is held back while a command's output is being printed (see `lend`). Null at
+   * other times.
+   */
   private waiting: (string | Uint8Array)[] | null = null;
-  /** The current live line, or ''. */
+  /** The progress line that is currently shown and updated in place, or '' if there is none. */
   private live = '';
   /** The last output ended without a newline, so the next write must begin a new line. */
   private isLineOpen = false;

@@ -125,7 +125,10 @@ const reportOf = ({ items, count, refused }: Touch, { master }: Settings): Touch
   return report;
 };
 
-/** Groups the items by reason, so that an unintended change stands out from the intended one. */
+/**
+ * Merges items that were outdated for the same reason into one entry. The report then has one line
+ * per reason, so the user can see whether --touch also accepted a change that they did not intend.
+ */
 const groupedByReason = (items: readonly TouchedItem[]): TouchedItem[] => {
   const groups = new Map<string, { first: TouchedItem; names: string[] }>();
   for (const item of items) {

@@ -126,8 +126,8 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
 };
 
 /**
- * Stores the input lists and the checked items. Resolves to the fields of the submission record
- * that refer to them.
+ * Stores copies of the input lists, and the list of unfinished items that `checkOrder` found.
+ * Resolves to the fields of the submission record that refer to these files.
  */
 export const storeChecked = async (
   directory: RealDirectory,

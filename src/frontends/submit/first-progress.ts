@@ -1,6 +1,7 @@
 /**
- * Detects when a batch job first makes progress: one of its commands succeeds or fails without
- * being interrupted.
+ * Detects when a batch job first makes progress, meaning that a command succeeds, or fails for a
+ * reason other than an interruption. Batch jobs that repeatedly end without progress are not
+ * replaced.
  */
 import type { AttemptListener, Settlement } from '../../base/ports/workers.ts';
 
@@ -25,8 +26,8 @@ export const onFirstProgress = (
     },
     settled: (lease, settlement) => {
       given?.settled(lease, settlement);
-      // A failure after an interruption is not progress. The item may be too long for any
-      // allocation, so the next allocation would be wasted too.
+      // A failure after an interruption is not progress. The item may need more time than a batch
+      // job is given, in which case a replacement batch job would not finish it either.
       const isProgress =
         settlement === 'published' || (FAILURES.has(settlement) && !hasInterrupted);
       if (!isFirst || !isProgress) return;

@@ -3,10 +3,13 @@
  * process manages its own allocation: it checks that it is still needed, records how it ended, and
  * then either arranges its replacement or cancels the queued batch jobs.
  *
- * A submission is the stored record of one `submit`. Each requested node is a slot, filled by
- * successive batch jobs, and a ticket is a stored record that authorizes one batch job to run.
+ * Terms:
+ * - A submission is the stored record of one `submit`.
+ * - A slot is one of the --nodes positions. When its batch job ends, a replacement takes the same
+ *   slot.
+ * - A ticket is a stored record that authorizes one batch job to run.
  *
- * Many steps here ignore file errors, because the master encounters and reports the same errors.
+ * Much of this code ignores file errors, because the master encounters and reports the same errors.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { randomUUID } from 'node:crypto';
@@ -56,8 +59,9 @@ import { VISIBILITY_TIMEOUT_MS } from '../../base/records/limits.ts';
 const ROOT_WAIT_MS = 3_000;
 const ROOT_POLL_MS = 200;
 /**
- * If the batch system takes longer than this to respond, mark the ticket for replacement anyway,
- * because the allocation may end first.
+ * Before arranging a replacement, this process asks the batch system whether the user cancelled the
+ * batch job. If the answer takes longer than this, it records that a replacement is needed anyway,
+ * because it may be killed before the answer arrives.
  */
 const SLOW_ANSWER_MS = 2_000;
 const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
@@ -96,7 +100,8 @@ const openOwn = async (dir: string, allocation: string): Promise<OwnBatchJob | n
   const { identity, number, ticket, slot } =
     (WITH_TICKET.exec(allocation) ?? OF_VERSION_1.exec(allocation))?.groups ?? {};
   if (number === undefined) refuseUsage('this script must be submitted by `flockstep submit`');
-  // Ticket 0 marks a trial batch job, which `submit` uses only to test changed options.
+  // Ticket 0 marks a trial batch job, which `submit` queues only to test whether the batch system
+  // accepts its options. It must do no work.
   if (Number(ticket) === 0) return null;
   const submission = await awaitSubmission(dir, Number(number));
   if (submission === null || submission.record.identity !== identity) return null;
@@ -112,13 +117,15 @@ class Allocation {
   private readonly start: Start;
   private readonly ticket: OwnTicket;
   /**
-   * Pending writes of the marker files that record this batch job's history. Failures are ignored,
-   * because a missing marker at worst causes a limit to take effect a little early.
+   * Background writes of marker files, which record events such as this batch job's first progress.
+   * Failures are ignored. At worst, a useful batch job is counted as making no progress, and its
+   * slot stops being refilled a little early.
    */
   private readonly marking: Promise<void>[] = [];
   /**
-   * Whether the master was asked to leave. Initially true, because if the master is interrupted
-   * before it starts running, the cause must be a signal.
+   * Whether the interruption applied only to this master, as with a signal or the allocation's time
+   * limit, rather than to the whole job. Initially true, because only a signal can interrupt a
+   * master that has not started running.
    */
   private wasAskedToLeave = true;
   private hasLeftForPause = false;
@@ -135,8 +142,9 @@ class Allocation {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
       this.values;
-    // With fuzzers, disable the limit on allocations that make no progress, because fuzzers do
-    // useful work even if no command finishes.
+    // --max-interruptions also limits how often a batch job that finished no command is replaced.
+    // Disable that limit with --fuzzers, because fuzzers do useful work even if no command
+    // finishes.
     const maxInterruptions = fuzzers > 0 ? 0 : given;
     const history = historyOf(this.submission.marks, this.start.slot);
     const why = whyNoStart(history, { replacementsMax, maxInterruptions });
@@ -161,9 +169,10 @@ class Allocation {
   }
 
   /**
-   * Releases this node if an upstream step is still running, and returns whether it did. This batch
-   * job was queued behind the upstream step's batch jobs, but those may have ended and been
-   * replaced, and their replacements may need the node.
+   * Releases this node if an upstream step is still unfinished, and returns whether it did. The
+   * batch system starts this batch job once the upstream step's batch jobs have ended. However,
+   * they may only have reached their time limit, and their replacements may be waiting for this
+   * node.
    */
   private async yieldToUpstreamStep(): Promise<boolean> {
     const { submission, ticket } = this;
@@ -299,8 +308,9 @@ class Allocation {
   private async endSubmission(end: End, isRoot: boolean): Promise<void> {
     const { submission } = this;
     submission.close();
-    // Leave the rest to the root master. Its export may take hours, and its batch job must not be
-    // cancelled as lost in the meantime.
+    // With --export, only the root master ends the submission. Ending it cancels any batch jobs
+    // that are still running, which would kill the root master during an export that may take
+    // hours.
     if (!isRoot && submission.isClosedForExport) return;
     const untilMs = performance.now() + (isRoot ? 0 : ROOT_WAIT_MS);
     while (performance.now() < untilMs && (await submission.readEnd()) === null)
@@ -340,7 +350,8 @@ class Allocation {
     const { system, record } = submission;
     setTimeout(() => void this.ticket.markDueIfValid(), SLOW_ANSWER_MS).unref();
     const isCancelled = await system.isCancelled(record, receivedSignals()).catch(onFailure(false));
-    // A file system that has failed on this node must not prevent the replacement.
+    // Determine why this batch job should not be replaced, or null if it should. File errors are
+    // ignored, because a broken mount on this node must not prevent a replacement.
     const why = isCancelled ? 'the batch job was cancelled' : unlessFailing(() => this.whyNoStart);
     const text = why === null ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);

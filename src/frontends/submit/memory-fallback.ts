@@ -61,8 +61,8 @@ export const withAcceptedMemory = async (
       if (!isRefusal || others.length === 0) throw error;
       if (order.system.refusalKind(error.message) === 'job-limit') throw error;
       cause ??= error.message;
-      // A rejection that does not mention memory probably has another cause, so skip to the last
-      // fallback to confirm that.
+      // A rejection that does not mention memory probably has another cause. Try only the last
+      // fallback: if that is rejected too, the ones in between are unlikely to help.
       choices = mentionsMemory(error.message) ? others : others.slice(-1);
     }
   }

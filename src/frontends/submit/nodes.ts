@@ -32,8 +32,9 @@ import { registerWithUpstreamJobs } from './step.ts';
 const QUERY_INTERVAL_MS = 2_000;
 
 /**
- * Lists the batch jobs that are not exiting, after waiting for those that are. If the queue is
- * empty although valid tickets exist, the query is repeated for a while before it is trusted.
+ * Returns the submission's queued and running batch jobs, after waiting a limited time for
+ * terminating ones to leave the queue. If the batch system lists none although valid tickets show
+ * that some are expected, its answer may be stale, so the query is repeated for up to MISSING_MS.
  */
 const awaitSettledQueue = async (
   submission: StoredSubmission,
@@ -58,8 +59,9 @@ export const isOnSameCluster = (
 ): boolean => record.system === system.name && record.cluster === jobs.cluster;
 
 /**
- * Whether this command line repeats the last submission, apart from its node count and batch
- * options. Throws E_IN_USE if that submission is active and has different work or another owner.
+ * Whether the last submission is still active, and this command line differs from it at most in the
+ * node count and batch options. Throws E_IN_USE if it is active but has different inputs, job
+ * options or command, or belongs to another user.
  */
 export const continuesSubmission = async (
   last: StoredSubmission,
@@ -118,7 +120,10 @@ export const storeWantedNodes = async (
     await submission.want(wanted);
 };
 
-/** Like `requestNodes`, but for a new submission, whose memory request the site may reject. */
+/**
+ * Like `requestNodes`, but for a new submission: if the batch system rejects the memory request,
+ * retries with smaller ones.
+ */
 export const requestFirstNodes = async (
   submission: StoredSubmission,
   order: SubmitOrder,
@@ -134,9 +139,12 @@ export const requestFirstNodes = async (
 };
 
 /**
- * Resolves to the options that the site accepts. Throws E_BATCH if the batch system rejects them.
- * Only a real batch job goes through all of a site's checks, so one is submitted and cancelled. It
- * has no valid ticket and a different name, so it does no work and is not counted.
+ * Tests whether the batch system accepts the batch options, and resolves to them, with a smaller
+ * memory request if necessary. Throws E_BATCH if it rejects them.
+ *
+ * Only a real batch job goes through all of a site's checks, so a trial job is submitted and
+ * cancelled. It has no valid ticket, so it does no work if it starts, and a different name, so it
+ * does not count towards --nodes.
  */
 export const tryOptions = async (
   submission: StoredSubmission,

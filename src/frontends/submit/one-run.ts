@@ -1,7 +1,7 @@
 /**
- * Adjusts a master's options so that all allocations of a submission behave as one run, even if no
- * master is alive between them. Failed items are retried only once, added items stay selected, and
- * `--max-time` covers all allocations together.
+ * Adjusts a master's options so that all batch jobs of one `submit` behave as a single run, even if
+ * no master is alive between them. --retry-failed applies once rather than in each batch job, items
+ * from `add` stay selected, and --max-time covers all batch jobs together.
  */
 import type { StoredSubmission } from '../../jobs/batch/submission.ts';
 import { latestView } from '../../coordinator/members/stored-view.ts';

@@ -76,7 +76,10 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   readonly replacementsMax: number;
   readonly system: BatchSystem;
   readonly plan: AllocationPlan;
-  /** Describes the batch jobs, under a newly generated name. */
+  /**
+   * What the batch jobs have in common: a newly generated name, their owner and their batch
+   * options.
+   */
   readonly jobs: BatchJobs;
   readonly logs: string;
   /** The flags and command that each master receives. */
@@ -84,8 +87,8 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   /** In-memory copies of the input lists and tables, which `settings` uses instead of the files. */
   readonly inputs: readonly CheckedInput[];
   /**
-   * A digest of the work. It is equal for command lines that differ only in the nodes and batch
-   * options that they request.
+   * A digest of the command, inputs and job options, used to recognize a repeated `submit`. It
+   * excludes the node count and batch options, which a repeat may change.
    */
   readonly work: string;
   /**

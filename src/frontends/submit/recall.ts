@@ -11,7 +11,10 @@ import { messageOf } from '../../base/errors/errors.ts';
 import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { hasBacklog, type ProgressEvent } from '../run/idle.ts';
 
-/** After each attempt, successful or not, wait this multiple of `backlogMs` before the next. */
+/**
+ * After each request for nodes, successful or not, wait this multiple of `RecallOptions.backlogMs`
+ * before the next.
+ */
 const LATER_FACTOR = 4;
 
 export interface RecallOptions {
@@ -36,8 +39,8 @@ export class Recall {
   onProgress(progress: ProgressEvent, nowMs: number): void {
     const { pending, leased } = progress;
     const { backlogMs, log } = this.options;
-    // If items are pending but none is leased, the job is paused or stopping, and more nodes would
-    // not help.
+    // Start the timer only while items are both waiting and leased. If items are waiting but none
+    // is leased, the job is paused or stopping, and more nodes would not help.
     this.dueMs = leased > 0 && hasBacklog(progress) ? (this.dueMs ?? nowMs + backlogMs) : null;
     if (this.dueMs === null || nowMs < this.dueMs || this.running !== null) return;
     this.dueMs = nowMs + LATER_FACTOR * backlogMs;

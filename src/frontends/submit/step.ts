@@ -14,9 +14,11 @@ import { jobsOf, recordOf, type ResolvedStep } from '../../jobs/pipelines/step.t
 import type { SubmitOrder } from './order.ts';
 
 /**
- * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs. A
- * ledger can be stale because only masters update it, and a `submit` with nothing to run starts
- * none. An input that was removed would then still count as current.
+ * Submits one batch job for each upstream job whose ledger does not reflect its latest inputs.
+ *
+ * Suppose that the user removes an input from a finished upstream job, and submits it again.
+ * Nothing needs to run, so no master starts, and only masters update the ledger. Without this extra
+ * batch job, the removed item would still count as current, and this step would use its result.
  */
 export const refreshUpstreamInputs = async (
   step: ResolvedStep,

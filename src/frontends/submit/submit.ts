@@ -45,8 +45,9 @@ import { toArguments } from '../../library/options/job-spec.ts';
 const IDS_SHOWN = 8;
 
 /**
- * Warns that earlier `add` and `cancel` requests will be lost. Until a master starts the job, they
- * are tied to its submission.
+ * Warns if replacing the last submission discards `add` or `cancel` requests. This happens if no
+ * master has started yet: the requests were stored under that submission's epoch, and the new
+ * submission gets another.
  */
 const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
   if ((await latestView(last)) !== null) return;
@@ -111,8 +112,8 @@ interface Submitted {
 }
 
 /**
- * Warns about batch jobs from a job whose directory was removed. They will do no work, but still
- * occupy the queue.
+ * Warns about batch jobs left in the queue by an earlier `submit` for the same directory, for
+ * example if the directory was since removed and recreated. They will start no more commands.
  */
 const warnOfOlder = async (
   { system, jobs, settings, warn }: SubmitOrder,
@@ -132,8 +133,9 @@ const warnOfOlder = async (
 };
 
 /**
- * Rejects empty standard input while a submission is active. If the user repeated the command
- * without its pipe, the waiting items would be dropped.
+ * Rejects an empty list on standard input while the last submission is unfinished. The user has
+ * probably repeated `… | flockstep submit` without the pipe, and accepting the empty list would
+ * drop the waiting items.
  */
 const refuseEmptyRepeat = (
   { inputs, settings }: SubmitOrder,
@@ -149,8 +151,9 @@ const refuseEmptyRepeat = (
 };
 
 /**
- * Whether a pipeline step needs a master even with nothing to run, because only a master can record
- * changes in the upstream steps.
+ * Whether this job is a pipeline step whose selection or upstream results have changed since its
+ * last run. It then needs a batch job even if no item has to run, because only a master can record
+ * the change.
  */
 const isStepUnrecorded = async (
   { step }: SubmitOrder,
@@ -175,8 +178,8 @@ const submitNew = async (
     const after = last !== null && isOnSameCluster(last, order) ? running : [];
     if (checked.awaited.length > 0) {
       const ids = await requestFirstNodes(submission, order, { after });
-      // Test the options now, so that they do not fail later, when the upstream step requests the
-      // nodes.
+      // If no batch job was queued yet, the upstream step will submit them when it finishes. Test
+      // the batch options now, while the user is there to see an error.
       if (ids.length === 0) {
         const options = await tryOptions(submission, order, 'nothing is submitted');
         await storeWantedNodes(submission, { nodes: order.nodes, options });

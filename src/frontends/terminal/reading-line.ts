@@ -7,8 +7,9 @@ import { duration, sizeText } from '../../base/strings/words.ts';
 import { streams } from './streams.ts';
 
 /**
- * Matches the job's files that grow with the number of items. Reads of other files, such as status
- * polls, do not count as progress.
+ * Matches the paths of job data that grows with the number of items, such as the ledger, logs and
+ * results. Only reads of these files count towards the progress line, so that repeatedly polling a
+ * status file does not trigger it.
  */
 const GROWING =
   /\/(?:ledger\/\d+\/|derived\/|logs\/[0-9a-f]{32}\.|(?:results|failures)\/[0-9a-f]{2})[^.]*(?:\.\w+)?$/;

@@ -1,22 +1,24 @@
 /**
- * Turns signals into stop requests. The first TERM, INT or HUP drains the master, which lets
- * running commands finish, and the second stops it immediately. A master that `run` started also
- * drains when that `run` is gone, so that closing the terminal leaves no work running.
+ * Turns signals into stop requests. The first request drains the master: it starts no more
+ * commands, but lets running ones finish. The second terminates the commands immediately. A master
+ * that `run` started also drains when that `run` is gone, so that closing the terminal leaves no
+ * work running.
+ *
+ * TERM, INT and HUP normally count as one request each. There are two exceptions for the first
+ * TERM:
+ * - A batch system ends a job with TERM, followed shortly by KILL, often without signalling the
+ *   commands. If `EnclosingJob.isEnding` detects this, this module issues the second request
+ *   itself.
+ * - With --shutdown-grace, TERM counts as both requests, so that the commands have as long as
+ *   possible to write a checkpoint before a KILL. This does not apply if the TERM is only the batch
+ *   system's advance warning of the time limit.
  *
  * USR2 and XCPU are warnings: they drain the master, but never count as the second request. LSF
  * sends USR2 ten minutes before it kills a job (bsub -W), and Grid Engine sends it before a kill
  * under `qsub -notify`. Both send XCPU at a CPU time limit (bsub -c; s_cpu in queue_conf(5)), and
  * the kernel repeats it every second (setrlimit(2)).
  *
- * A batch system terminates a job with TERM, followed shortly by KILL, often without signalling the
- * commands. If `EnclosingJob.isEnding` recognizes the first TERM as such a termination, this module
- * issues the second request itself.
- *
- * If --shutdown-grace is given, a TERM counts as both requests, unless it is an early warning of
- * the time limit. Any other TERM may soon be followed by KILL, and the commands need the time in
- * between to write a checkpoint.
- *
- * ALRM also counts as both requests. Flux sends it at the time limit, and kills the job soon after.
+ * ALRM counts as both requests. Flux sends it at the time limit, and kills the job soon after.
  *
  * USR1 is ignored, unless the batch system uses it as a warning.
  */
@@ -29,8 +31,8 @@ const WARNINGS: ReadonlySet<StopSignal> = new Set(['SIGUSR1', 'SIGUSR2', 'SIGXCP
 
 const PARENT_POLL_MS = 1000;
 /**
- * Slurm sends CONT shortly before TERM. A TERM is considered part of that sequence if it follows a
- * CONT within this time.
+ * Slurm sends CONT shortly before TERM, which helps to distinguish its TERM from a user's. This is
+ * the longest gap at which the two signals still count as such a pair.
  */
 const CONT_TO_TERM_MS = 5_000;
 
@@ -39,7 +41,7 @@ const ignore = (): void => {};
 export interface StopRequests {
   readonly drain: AbortSignal;
   readonly now: AbortSignal;
-  /** Restores the default handling of the signals. */
+  /** Stops listening for stop requests. USR1, USR2 and XCPU remain ignored afterwards. */
   dispose(): void;
 }
 

@@ -17,16 +17,19 @@ const SIGNALS = [
 export type StopSignal = (typeof SIGNALS)[number];
 
 /**
- * The delay before checking a second time for a debugger opened by USR1. Node opens it from another
- * thread, which may run a little after the signal.
+ * A USR1 that arrives during startup makes Node open its debugger, which `ignoreDebugSignal`
+ * closes. Node does this on another thread, possibly after the first check, so the check is
+ * repeated after this delay.
  */
 const LATE_DEBUGGER_MS = 250;
 
 /**
- * Detects whether HUP was ignored at startup. Node resets an ignored HUP, so the shell header of
- * main.js (pack/launcher.ts) checks first and sets FLOCKSTEP_NOHUP. `node main.js` bypasses that
- * header. The fallback is to check for a write-only standard input, which nohup(1) substitutes for
- * a terminal.
+ * Whether this process was started with HUP ignored, as by nohup(1).
+ *
+ * This cannot be checked directly, because Node restores the default action for HUP at startup. The
+ * shell script at the top of main.js (pack/launcher.ts) therefore checks before it starts Node, and
+ * sets FLOCKSTEP_NOHUP. Running `node main.js` skips that script, so also test for a side effect of
+ * nohup: if standard input was a terminal, it is replaced with a write-only descriptor.
  */
 const isUnderNohup = (): boolean => {
   if (process.env['FLOCKSTEP_NOHUP'] === `${process.pid}`) return true;
@@ -91,7 +94,10 @@ export const ignoreDebugSignal = (): void => {
 const held: StopSignal[] = [];
 let stopHolding = (): void => {};
 
-/** Buffers stop signals while the process is loading, for the first caller of `onStopSignals`. */
+/**
+ * Buffers stop signals instead of letting them kill the process, for example while the command is
+ * loading. `onStopSignals` in stop-requests.ts replays them when it is next called.
+ */
 export const holdStopSignals = (): void => {
   stopHolding = listen((signal) => void held.push(signal));
 };

@@ -209,7 +209,7 @@ const examine = async (task: DoctorTask): Promise<void> => {
     if (isThere) await probeAll(PEER_PROBES, { ...context, peer: `${realpathSync(peer)}/${name}` });
   } finally {
     locks.close();
-    // The files are removed even after a stop.
+    // Clear the flag, or `probe` would skip the removal of the files after a stop request.
     isStopped = false;
     await probe('removal', () => removeProbeDirectories(own));
   }

@@ -334,8 +334,8 @@ export const FILE_PROBES: readonly Probe[] = [
 ];
 
 /**
- * These probes access the lock file from this process, so they run only after the lock service has
- * been shown to respond.
+ * These probes access the lock file from this process, which could hang if the file system's lock
+ * service is down. They therefore run only after the `lock_exclusion` probe has passed.
  */
 export const AFTER_LOCK_PROBES: readonly Probe[] = [
   { name: 'times_and_links', run: times, needs: ['lock_exclusion'] },

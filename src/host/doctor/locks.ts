@@ -103,7 +103,10 @@ const release = async ({ witness, timeoutMs }: LocalContext): Promise<ProbeMeasu
   };
 };
 
-/** With mandatory locks, the server accepts writes from the holder only. */
+/**
+ * Tests whether a write through `descriptor` succeeds. Where locks are mandatory, this identifies
+ * the holder of a locked file, because the server rejects all other writers.
+ */
 const mayWrite = (descriptor: number): boolean =>
   unlessFailing(() => {
     writeSync(descriptor, '.', 0);
@@ -175,7 +178,7 @@ export const isInProcLocks = (
 /**
  * Determines whether the lock reaches the file system or exists only in the local kernel. On FUSE,
  * /proc/locks lists a flock only if the file system does not handle it. For other file systems the
- * list proves nothing, because the kernel keeps a copy of their locks.
+ * listing proves nothing, because it also includes locks that the server granted.
  */
 const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<ProbeMeasurement> => {
   if (!isFuse) return { figure: 'known for FUSE file systems only' };

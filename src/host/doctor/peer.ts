@@ -122,7 +122,10 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<ProbeMeasureme
   throw new ProbeFailure('peer-data-stale', detail, 'stale by every way of reading');
 };
 
-/** A longer delay is reported as a diagnosis. */
+/**
+ * If a change takes longer than this to become visible through the other mount, the probe reports a
+ * problem.
+ */
 const LATE_MS = 250;
 
 const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {

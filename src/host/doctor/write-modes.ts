@@ -1,11 +1,13 @@
 /**
  * Measures how soon a write becomes visible to a reader, for both modes in which a master can write
- * its state file: rewriting one file in place, which the reader reopens, or creating a new file
- * each time, which the reader finds by listing.
+ * its state file:
+ * - rewriting one file in place, which the reader reopens
+ * - creating a new file each time, which the reader finds by listing the directory
  *
- * Guarantee: a measurement ends within WRITE_MODE_BUDGET_MS plus one deadline, even if no write
- * becomes visible. The resolution is limited by the polling interval. Writer and reader run in one
- * process, so they have separate client caches only if they use different mounts.
+ * Guarantee: a measurement ends even if no write becomes visible. No round trip starts after
+ * WRITE_MODE_BUDGET_MS, and each of its two messages is awaited for at most ROUND_DEADLINE_MS. The
+ * resolution is limited by the polling interval. Writer and reader run in one process, so they have
+ * separate client caches only if they use different mounts.
  */
 import { closeSync, openSync, readdirSync, readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { createRegisterFile } from '../fs/registers/register.ts';

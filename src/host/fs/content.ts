@@ -51,8 +51,9 @@ export const retryInputRead = <T>(step: () => Promise<T>): Promise<T> =>
 export interface ContentOptions {
   readonly maxBytes: number;
   /**
-   * Whether to follow a symbolic link in the last component. Default: false. The target may be on
-   * any file system, so input-calls.ts then chooses between blocking and thread pool I/O.
+   * Whether to follow a symbolic link in the last path component. Default: false. A link may lead
+   * to any file system, so with this option `callsForInput` decides for each file whether calls may
+   * block or must use the thread pool.
    */
   readonly follow?: boolean;
   /** Ends a long read early. The file is then refused as unreadable. */
@@ -68,7 +69,10 @@ interface OpenFile {
   readonly descriptor: number;
 }
 
-/** Up to this size, one synchronous read is faster than a trip through the thread pool. */
+/**
+ * Files below this size are hashed with a single read. For `hashSmallFile`, one synchronous read of
+ * this size is faster than a trip through the thread pool.
+ */
 const QUICK_BYTES = 64 * 1024;
 const CHUNK_BYTES = 256 * 1024;
 const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);

@@ -77,12 +77,15 @@ export interface RealDirectoryOptions {
 
 const REGISTERS = `${layout.registers}/`;
 /**
- * Calibration takes microseconds on a local disk. The time limit matters if each read goes to a
- * server.
+ * `calibrate` stops after this many reads or CALIBRATION_MS, whichever comes first. The reads take
+ * microseconds on a local disk, so the time limit matters only if each goes to a server.
  */
 const CALIBRATION_READS = 8;
 const CALIBRATION_MS = 10;
-/** The number of consecutive slow reads after which a fast file system is reclassified as slow. */
+/**
+ * How many times `readRegister` repeats a slow read before accepting that a previously fast file
+ * system has become slow.
+ */
 const WARM_READS = 4;
 
 /** Bounds the cache of directories that this process has synced. */
@@ -100,8 +103,8 @@ export class RealDirectory implements SharedDirectory {
    */
   readonly #making = new SerialQueue();
   /**
-   * An open handle on the directory of registers. It is held only while this process has a
-   * register, so that a read-only observer does not keep the mount busy.
+   * An open handle on the directory of registers, used on FUSE mounts only. It is held only while
+   * this process has a register, so that a read-only observer does not keep the mount busy.
    */
   readonly #registers = new HeldDirectory();
   /**
@@ -247,8 +250,10 @@ export class RealDirectory implements SharedDirectory {
   }
 
   /**
-   * Throws ENOENT if `directory` has been retired (renamed away). A retired path is never reused,
-   * so a directory that is in place now was also in place when the file was linked into it.
+   * Called after creating a file in `directory`. Throws ENOENT if the directory has meanwhile been
+   * retired (renamed away), because readers would not find the file. Checking afterwards is
+   * sufficient: a retired path is never reused, so a directory that is in place now was also in
+   * place when the file was created.
    */
   async #requireInPlace(directory: string): Promise<void> {
     const calls = callsFor(directory);
@@ -263,9 +268,10 @@ export class RealDirectory implements SharedDirectory {
   }
 
   /**
-   * Runs `change`, passing a flag that is true if other changes are in progress. A single small
-   * change can use blocking calls, but concurrent changes must not: the root master makes one per
-   * member at the same time, and together they would stall its heartbeat.
+   * Runs `change`, a file creation or removal, and passes it a flag that is true if others are in
+   * progress. A single small change can use blocking calls, but concurrent ones must not. For
+   * example, the root master may change one file per member at the same time, and blocking on them
+   * all would delay its heartbeat.
    */
   async #change<T>(change: (overlaps: boolean) => Promise<T>): Promise<T> {
     this.#changes += 1;
@@ -292,8 +298,9 @@ export class RealDirectory implements SharedDirectory {
       return await createOnceAt(request);
     } catch (error) {
       if (!isFlockstepError(error) || error.details.errno !== 'ENOENT') throw error;
-      // The temporary directory may have been removed. Another process may already have recreated
-      // it, so also check whether the error's path is inside it.
+      // If the ENOENT was caused by the removal of the temporary directory, recreate it and retry.
+      // That is the case if the directory is missing, or if the failed path is inside it (another
+      // process may already have recreated it).
       const isTemporary = String(error.details.path).startsWith(`${request.temporaryDirectory}/`);
       if (!isTemporary && isDirectoryAt(request.temporaryDirectory)) throw error;
       await makeDirectoryDurable(request.temporaryDirectory);

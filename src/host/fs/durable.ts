@@ -180,8 +180,9 @@ export interface NewFileOptions {
   /** If true, a completely written file is not removed when its sync fails. */
   readonly staysIfWhole?: boolean;
   /**
-   * True if other changes are in progress, in which case this one must not block the event loop
-   * while it waits for a server.
+   * True if this process is creating or removing other files concurrently. The write then avoids
+   * blocking calls on a network file system, because their delays would add up and stall the event
+   * loop.
    */
   readonly overlaps?: boolean;
 }
@@ -195,8 +196,9 @@ export const writeNewFile = async (
   bytes: Uint8Array,
   { durable, isOwn = false, staysIfWhole = false, overlaps = false }: NewFileOptions,
 ): Promise<void> => {
-  // Files that need no sync are typically awaited by other masters, so use blocking calls, which
-  // have the lowest latency. A durable file needs the thread pool for its sync anyway.
+  // A file that needs no sync is typically a message that other masters are waiting for, so use
+  // blocking calls, which have the lowest latency. A durable file needs the thread pool for its
+  // sync anyway.
   const calls = durable || overlaps ? callsFor(path) : blockingCalls;
   const descriptor = isOwn
     ? await createOwnFileWith(calls, path, WRITE_FLAGS)

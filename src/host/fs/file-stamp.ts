@@ -46,7 +46,8 @@ const foundStatus = (path: string | Buffer): BigIntStats | null => {
     return statSync(path, { bigint: true });
   } catch (error) {
     ignoreFailure(error);
-    // A symbolic link loop fails with ELOOP, which ends the recursion here.
+    // Give up on any error other than a missing file. This includes ELOOP, so a symbolic link loop
+    // cannot make the recursion below endless.
     if (!isGone(error)) return null;
   }
   const parent = directoryOf(path);
@@ -79,8 +80,8 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
 };
 
 /**
- * Like `cachedStatus`, but suitable for per-item use: the `…Async` functions block only on a local
- * disk.
+ * Like `cachedStatus`, but blocks the event loop only for a file on a local disk, as do the other
+ * `…Async` functions here. Use these in code that runs for every item.
  */
 export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | null> =>
   statAsync(path).catch(onFailure(null));
@@ -178,7 +179,10 @@ export const stampOf = ({ size, mtimeNs }: BigIntStats): Stamp => ({
   modifiedNs: String(mtimeNs),
 });
 
-/** The modification time as a result's record stores it: in microseconds, rounded through a double. */
+/**
+ * The modification time as a result's record stores it: converted to floating-point milliseconds,
+ * then rounded to whole microseconds.
+ */
 export const modifiedUsOf = ({ mtimeNs }: BigIntStats): number => {
   const ms = Number(mtimeNs / 1_000_000_000n) * 1000 + Number(mtimeNs % 1_000_000_000n) / 1e6;
   const limit = Number.MAX_SAFE_INTEGER;

@@ -32,9 +32,9 @@ export const pooledInputCalls: FileCalls = {
 };
 
 /**
- * The calls for a file on a local mount. Even that may be backed by tiered storage, which can
- * report allocated blocks for data that is on tape. Reads therefore run in the thread pool, and
- * only the other calls block.
+ * The calls for a file on a local mount: reads run in the thread pool, and all other calls block. A
+ * read can be slow even here, because the mount may use tiered storage, and stat does not reliably
+ * show whether a file's data is on tape.
  */
 const localInputCalls: FileCalls = {
   ...blockingCalls,
@@ -63,7 +63,8 @@ const copyData = (source: Path, target: Path, mode: number): Promise<void> =>
 export const copyInput = (source: Path, target: Path, mask = 0o777): Promise<void> =>
   withThread(() => copyFile(source, target, constants.COPYFILE_EXCL)).catch(
     async (error: unknown) => {
-      // `copyFile` removes its copy if the file system rejects chmod.
+      // `copyFile` fails and removes its copy if the file system rejects chmod. In that case, copy
+      // again without chmod.
       if (!isChmodRejected(error)) throw error;
       await copyData(source, target, (await withThread(() => stat(source))).mode & mask);
     },
@@ -94,8 +95,9 @@ export const callsInDirectory = async (directory: Path): Promise<FileCalls> =>
   (await isLocalDirectory(directory)) ? blockingCalls : pooledInputCalls;
 
 /**
- * The status of a file in a local directory, or null if it is absent. Undefined means that the caller
- * must ask through the thread pool: the directory is remote, the name is a link, or the call failed.
+ * Stats a file with a blocking call, if it is on a local disk. Returns null if it is absent.
+ * Returns undefined if the caller must use the thread pool instead: the directory is remote, the
+ * name is a symbolic link, or the call failed.
  */
 const localStatus = async (path: Path): Promise<BigIntStats | null | undefined> => {
   if (!(await isInLocalDirectory(path))) return undefined;

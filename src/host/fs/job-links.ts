@@ -1,7 +1,8 @@
 /**
- * Links a job's coordination directory and output directory, unless the former is at its default
- * place inside the latter. Each holds a small file with the path of the other. The path is
- * relative, because hosts may have different mount points.
+ * Lets commands find a job's coordination directory from its output directory, and vice versa. Each
+ * directory holds a small link file with the path of the other. The path is relative, because hosts
+ * may have different mount points. No link is needed in the default layout, where the coordination
+ * directory is `.flockstep` inside the output directory.
  *
  * The files are written on a best-effort basis. Only commands that look for a job read them;
  * masters never do.

@@ -52,9 +52,10 @@ const isVanishedEntry = (error: unknown): boolean =>
 /**
  * Reads a directory in batches. Returns null if a vanished file caused a batch to be lost.
  *
- * `readdir` is avoided because it would queue an lstat for every untyped entry at once, ahead of
- * the master's other calls. Such entries are common on NFS, which returns types for a large
- * directory only while its names are being looked up.
+ * If the file system omits the type of an entry, Node calls lstat on it. `readdir` is avoided
+ * because it would queue all those calls at once, delaying the master's other file operations. NFS
+ * often omits the types in a large directory: it fetches them only while a process is also looking
+ * up names there.
  */
 const readEntries = async (
   path: string | Buffer,

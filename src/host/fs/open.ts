@@ -37,9 +37,9 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 export interface OpenOptions {
   /**
-   * Creates the directory if only its last component is missing. An explicit `false` makes the
-   * error for a missing directory suggest `create`, so pass it only where the user can set that
-   * option.
+   * If true, a missing directory is created, provided that its parent exists. Otherwise a missing
+   * directory is an error. With an explicit `false`, the error message suggests passing `create`,
+   * so leave the option undefined if the user cannot set it.
    */
   readonly create?: boolean;
   /** With `create`, also creates missing parents. */
@@ -108,8 +108,8 @@ const accessProblem = (path: string): string | null => {
 };
 
 /**
- * Tests whether the mount ignores file modes, by checking whether a new directory with mode 700
- * ends up world-writable.
+ * Tests whether the mount ignores file modes, by checking whether a new directory created with mode
+ * 700 ends up world-writable.
  */
 const ignoresModes = (path: string): boolean => {
   try {
@@ -212,9 +212,9 @@ const markDirectory = async (path: string): Promise<void> => {
   const marker = `${path}/${layout.marker}`;
   if (readMarker(marker) === 'ours') return;
   const names = withStoreError('list', path, () => readdirSync(path));
-  // The marker may be listed although the read missed it, because an NFS client may cache a failed
-  // lookup for a minute. The listing has cleared that cache, and createOnceAt reads the existing
-  // marker.
+  // The listing may show the marker even though `readMarker` just missed it, because an NFS client
+  // caches a failed lookup for up to a minute. Listing has cleared that cache, so `createOnceAt`
+  // below will find the existing marker.
   const isMarked = names.includes(layout.marker);
   const foreign = names.filter((name) => !isOurName(name)).sort();
   if (!isMarked && foreign.length > 0)

@@ -77,22 +77,27 @@ const withDescriptor = limitTo(256);
 const withCopySlot = limitTo(16);
 
 /**
- * A file up to this size is hashed while it is open for its sync. A larger one would occupy one of
- * the limited sync slots for too long.
+ * A file up to this size is hashed while it is open for its sync, which saves opening it again.
+ * Only a few syncs may run concurrently, so hashing a larger file at that point would delay the
+ * others.
  */
 const READ_AT_SYNC_BYTES_MAX = 64 * 1024;
 
 /**
- * `renewTime` updates the mtime of a reused file, to protect it from a cluster's purge of old
- * files. It skips a file that was modified this recently: purges take days, and many items may have
- * identical output, each of which would otherwise cost a server request.
+ * When a new result reuses a stored file with the same content, `renewTime` updates that file's
+ * mtime, to protect it from a cluster's purge of old files. The update is skipped if the mtime is
+ * less than this old. That is safe because purges only remove files that are days old, and it saves
+ * a server request per item when many items have identical output.
  */
 const RECENT_US = 3_600_000_000;
 
 const temporaryIn = (directory: string): string =>
   `${directory}/.${randomBytes(16).toString('hex')}`;
 
-/** Ignores a name that was removed or replaced, because the caller checks the name afterwards. */
+/**
+ * An error handler for syncs, which ignores a path that has been removed or replaced. The caller
+ * detects that when it checks the path afterwards.
+ */
 const ignoreGone = (error: unknown): null => {
   const errno = storeErrnoOf(error);
   if (errno !== 'ENOENT' && errno !== 'ENOTDIR' && errno !== 'ELOOP') throw error;
@@ -110,7 +115,10 @@ const checkFileSystem = (operation: string, path: FilePath, found: object): void
   throw storeError(operation, String(path), cause);
 };
 
-/** Null if the name is absent, or a directory above it may not be searched. */
+/**
+ * Returns the result of lstat, or null if the path is absent or a parent directory lacks search
+ * permission.
+ */
 const statusOf = (path: FilePath): Promise<BigIntStats | null> =>
   callsFor(path).lstat(path).catch(nullUnlessOutage('look at', path));
 
@@ -151,8 +159,11 @@ const syncAndRead = (calls: FileCalls, path: FilePath, hashes: boolean): Promise
 
 /**
  * Creates a file and syncs it through the descriptor that wrote it, because only that descriptor is
- * sure to report every write error. Only the sync is subject to the limit on concurrent syncs: if
- * all files of a batch are written first, their syncs take less than half the CPU time.
+ * sure to report every write error.
+ *
+ * The write happens before waiting in `withSyncSlot`, which limits concurrent syncs. Files that are
+ * created together are thus all written before they are synced, which more than halves the CPU time
+ * of the syncs.
  */
 const createSynced = async (path: string, bytes: Uint8Array): Promise<void> => {
   const calls = callsFor(path);
@@ -224,12 +235,13 @@ export class RealOutputFiles implements OutputFiles {
 
   async stillExists(path: string): Promise<boolean> {
     try {
-      // Setting the times fails if another host has removed the file. It takes one server request,
-      // whereas opening the file takes three.
+      // Test for existence by setting the file's times, which bypasses the client's cache and fails
+      // if another host has removed the file. It takes one server request, whereas opening the file
+      // takes three.
       await this.#calls.utimes(this.hostPath(path), new Date(), new Date());
       return true;
     } catch (error) {
-      // Some mounts do not allow setting times.
+      // Some mounts do not allow setting times, so fall back to opening the file.
       ignoreFailure(error);
       return (await this.hash(path, 0)).kind === 'content';
     }

@@ -91,7 +91,8 @@ export interface CreateOnceRequest {
   /** The maximum size to read back if another writer created the file. */
   readonly maxBytes?: number;
   /**
-   * Batches directory syncs with other publications. Without it, each publication syncs by itself.
+   * Lets files that are created concurrently in one directory share a single sync of that
+   * directory. Without it, each call does its own sync.
    */
   readonly directorySync?: Batcher;
 }
@@ -99,8 +100,8 @@ export interface CreateOnceRequest {
 const NEWLINE = 0x0a;
 
 /**
- * Another writer's content counts as complete if it is not empty, and ends in a newline if ours
- * does.
+ * Guesses whether a competing writer has finished writing `found`. The content must be non-empty
+ * and, if our own content ends in a newline, must end in one too.
  */
 const seemsComplete = (found: Uint8Array, ours: Uint8Array): boolean =>
   found.length > 0 && (ours.at(-1) !== NEWLINE || found.at(-1) === NEWLINE);
@@ -133,8 +134,9 @@ const verify = async (
       const stable = viaLink || (prior !== null && Buffer.compare(prior, found) === 0);
       if (seemsComplete(found, bytes) && stable) return { outcome: 'exists', bytes: found };
     }
-    // A non-empty file may still be being written. A missing or empty file gets a separate timeout,
-    // because another client's file may take longer to become visible.
+    // Choose how long to keep polling. A non-empty file is given time for its writer to finish. A
+    // missing or empty file is given time to become visible, which may take longer if another
+    // client created it.
     const absentMs = reported === null ? OWN_NAME_TIMEOUT_MS : VISIBILITY_TIMEOUT_MS;
     const timeoutMs = (found?.length ?? 0) > 0 ? DAMAGE_TIMEOUT_MS : absentMs;
     if (performance.now() - sinceMs >= (mayBeThere ? timeoutMs : LOST_REPLY_MS)) {

@@ -75,8 +75,8 @@ const STALE_RETRIES = 2;
 
 /**
  * open(2) that retries on ESTALE, because the next lookup fetches a new handle. Use it for files
- * that must exist. A poll instead treats a stale handle as an absent file, since it will read again
- * anyway.
+ * that must exist. The functions that poll files, such as `readRegularFile`, instead treat a stale
+ * handle as an absent file, since the next poll will try again.
  */
 export const openFresh = (path: string | Buffer, flags: number, mode?: number): number => {
   for (let retries = STALE_RETRIES; ; retries--)

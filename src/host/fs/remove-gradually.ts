@@ -24,8 +24,9 @@ import { lanesFor } from './lanes.ts';
 export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
 
 /**
- * A system call takes a path of less than 4096 bytes, and Node has no calls relative to a directory.
- * A directory with a longer path than this is therefore first moved to the top of the tree.
+ * A directory whose path is longer than this is moved to the top of the tree before it is emptied.
+ * Its contents could otherwise be unreachable: system calls reject paths of 4096 bytes or more, and
+ * Node has no calls like unlinkat(2) that are relative to an open directory.
  */
 const ENTERED_PATH_BYTES_MAX = 2048;
 
@@ -115,8 +116,9 @@ export class TreeRemoval {
   }
 
   /**
-   * Tries to unlink a file without an lstat, which saves a server request. The size is irrelevant
-   * here, because the unlink runs in the thread pool anyway.
+   * On a network file system, tries to unlink a file without calling lstat first, which saves a
+   * server request. `#remove` needs the size to send large files to the thread pool, but here every
+   * unlink runs in the pool. Returns false on failure or on a local disk.
    */
   #unlinkUnexamined(path: string): Promise<boolean> | false {
     if (this.#calls.isQuick) return false;

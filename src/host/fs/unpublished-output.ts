@@ -1,7 +1,7 @@
 /**
- * Preserves the long output of an attempt whose result is not stored. The log does not contain such
- * output, but refers to a file in the attempt's staging directory. That file is moved next to the
- * log before the staging directory is removed.
+ * Preserves the stdout or stderr of an attempt whose result is not stored. When such output is
+ * long, the item's log holds only a reference to a file in the attempt's temporary (staging)
+ * directory. That file is moved next to the log before the staging directory is removed.
  */
 import { copyFile, mkdir, rename } from 'node:fs/promises';
 import { dirname } from 'node:path';

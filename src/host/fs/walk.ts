@@ -92,7 +92,8 @@ const listDirectory = async ({ name, path }: WalkDirectory): Promise<ListedEntry
   } catch (error) {
     ignoreFailure(error);
     if (name === '') throw storeError('list', String(path), error);
-    // The directory was removed or replaced. The caller finds out which when it opens the entry.
+    // A directory that has been removed or replaced since its parent was listed is reported as a
+    // file. The caller learns its actual state when it opens the entry.
     const kind = isAbsent(error) ? 'file' : 'closed';
     return { ...walkEntry({ name, path }, kind), errno: errnoOf(error) ?? 'unknown' };
   }

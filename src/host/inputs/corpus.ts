@@ -63,7 +63,10 @@ import { PathOwners } from './paths/path-owners.ts';
 import { parseMakes, placeholdersIn } from '../../base/template/template.ts';
 import { inputFilterOf } from './files/filters.ts';
 
-/** By default no file is filtered out, and the catalog of input sources exists only in memory. */
+/**
+ * The options of `RealCorpus`. If `filter` is omitted, no file is filtered out. If `catalog` (the
+ * job's record of its input directories and tables) is omitted, a temporary one is held in memory.
+ */
 export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 'sources'>> {
   readonly epoch: string;
   /** The coordination directory on this host. */
@@ -78,7 +81,10 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
    * (`--with`).
    */
   readonly step?: StepSource | undefined;
-  /** Manages the `--makes` paths. Present whenever `declared` is. */
+  /**
+   * Manages the `--makes` paths. Set whenever the inherited option `declared`, which holds the
+   * `--makes` templates, is set.
+   */
   readonly outputs?: DeclaredOutputs | undefined;
   /**
    * For `--dry-run`: a scan waits neither for new files nor for an upstream job, and writes
@@ -106,11 +112,14 @@ export interface CorpusOptions extends Partial<Omit<InputsOptions, 'bytesMax' | 
   readonly store?: InputStore;
   /** A digest of the run's input options. See `InputPort.inputOptions`. */
   readonly inputOptions?: string;
-  /** The coordination directory, if scans are to store the order of the inputs there. */
+  /**
+   * The coordination directory in which a scan records the order of the inputs. If omitted, the
+   * order is not recorded.
+   */
   readonly storesOrderIn?: SharedDirectory;
   /**
-   * The lists and tables among the inputs. They are stored in the job only if `storesOrderIn` is
-   * set.
+   * The list and table files from which the inputs were read. They are recorded in the job so that
+   * later edits can be detected, but only if `storesOrderIn` is set.
    */
   readonly lists?: Lists | undefined;
   /** True if the inputs are being added by `flockstep add`. See `RootsOptions.isAddition`. */
@@ -211,9 +220,11 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     if (directory === undefined || share.only !== undefined) return scan(share);
     const job = { directory, epoch, selection };
     // `scanList` skips the scan if the list of values is unchanged. That is safe only if the items
-    // consist of values alone, because files and upstream results can change while the list stays
-    // the same. `step` is also set in a job with `--name`, which needs the full scan to detect that
-    // a named item's values were edited.
+    // consist of values alone, because input files (`product`) and upstream results (`step`) can
+    // change while the list stays the same.
+    //
+    // This also excludes jobs with `--name`, for which `step` is set too. They need the full scan
+    // to detect that a named item's values were edited.
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return withStoredOrder(scan(share), share, job);
@@ -227,8 +238,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   private scanOwn(given: ScanShare): AsyncIterable<ScanEntry> {
-    // An out-of-range rank gets an empty share of the inputs, so the consumed pipe is not read
-    // again.
+    // If this master consumed an input pipe before it was restarted, it must not read the pipe
+    // again. Passing an out-of-range rank gives it an empty share of the inputs.
     const share = this.hasSpentPipe ? { ...given, rank: given.size } : given;
     return (this.product ?? this.values)?.scan(share, this.catalog) ?? this.inputs.scan(share);
   }
@@ -266,8 +277,8 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const copy = this.inputDirectory(item, token);
     await copyFile(bytesOfText(path), bytesOfText(copy), constants.COPYFILE_FICLONE).catch(
       (error: unknown) => {
-        // Ignore ENOENT. The command will fail, and is retried if the cause was the removal of its
-        // staging directory.
+        // Ignore ENOENT, and let the command fail on the missing copy. If the cause is that the
+        // attempt's staging directory (which holds the copy) was removed, the item is then retried.
         if (errnoOf(error) !== 'ENOENT') throw storeError('copy an input to', copy, error);
       },
     );

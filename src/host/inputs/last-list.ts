@@ -1,7 +1,8 @@
 /**
- * Records the digest of the most recent long list of values, so that a run with the same list can
- * reselect its items without scanning it again [P-323]. The record is only a cache: it is checked
- * against the ledger before use, may be stale or missing, and is not synced.
+ * Speeds up resuming a job that has a long list of values. The digest of the latest list is
+ * recorded, so that a run with the same list can mark all its items as current without scanning it
+ * again [P-323]. The record is only a cache: it is checked against the ledger before use, may be
+ * stale or missing, and is not synced.
  */
 import { hash } from 'node:crypto';
 import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failures.ts';

@@ -22,8 +22,9 @@ const isOutage = (error: unknown): boolean => {
 
 /**
  * Whether `value` is an existing path, including a directory or a dangling link. If the file server
- * fails, the answer is true. That is the safe choice: only values that are paths get quoted, and a
- * shell could split an unquoted path and overwrite another file.
+ * fails, the answer is true. That is the safe choice, because a value in a shell script is quoted
+ * only if it is a path. The shell could split an unquoted path at a space, and the command might
+ * then overwrite a different file.
  */
 export const namesFile = (value: string): boolean => {
   try {

@@ -28,8 +28,8 @@ export interface Preview {
   })[];
   readonly refused: readonly { readonly name: string; readonly text: string }[];
   /**
-   * The planned changes to the `--makes` paths of the items that would run. Empty if the preview
-   * describes no items.
+   * What a run would back up, delete or overwrite at the items' `--makes` paths. Empty if `preview`
+   * was called with a `count` of 0.
    */
   readonly planned: Pick<PlannedActions, 'actions' | 'refused'>;
 }
@@ -85,7 +85,8 @@ export const commandValuesOf = async (
   const opened =
     path === null ? await corpus.open({ adopted: false, stored: false, ...input }) : { path };
   if (!('path' in opened)) return null;
-  // Use an empty epoch in the staging path, because a new job has none yet.
+  // The path of {out} normally includes the job's epoch. Use an empty one, because a new job has
+  // none yet.
   const out = new StageLayout('').out(input.id, 1);
   return { ...input, path: opened.path, out: `${output}/${out}` };
 };
@@ -108,8 +109,8 @@ export const scanInputs = async (
 };
 
 /**
- * Hashes an input that the scan left unhashed. The scan hashes only the first files that it lists,
- * which are not always the first that it yields.
+ * Hashes an input that is to be shown, if the scan left it unhashed. A preview's scan hashes only
+ * the first few files that it opens, and these are not always the ones that end up being shown.
  */
 const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundInput> => {
   const { unhashed, ...facts } = input;

@@ -1,7 +1,8 @@
 /**
- * Tracks which `--makes` paths have temporary backups (paths/saved-files.ts), with one note file
- * per path. If a master is killed, there may be no later attempt for such a path, so any remaining
- * backups are finalized when the job ends.
+ * Tracks which `--makes` paths have temporary backups of the user's files (paths/saved-files.ts),
+ * with one note file per path. An attempt normally finalizes its backups when it ends, by either
+ * discarding them or making them permanent. If its master is killed and no later attempt uses the
+ * path, the notes let the job find and finalize those backups when it ends.
  */
 import { hash } from 'node:crypto';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';

@@ -1,8 +1,11 @@
 /**
- * Manages the files of the V8 code cache. V8 executes their content without validating it, so they
- * are stored in a private directory and have a checksum. File system errors are thrown.
+ * Manages the files of the V8 code cache, which speeds up flockstep's startup. V8 executes their
+ * content without validating it, so they are stored in a private directory and have a checksum.
+ * File system errors are thrown unless noted otherwise.
  *
- * - `KEY.code`: the code, followed by a CRC-32.
+ * KEY is a digest that identifies one JavaScript bundle and the Node executable that compiled it:
+ *
+ * - `KEY.code`: the compiled code, followed by a CRC-32.
  * - `KEY.runs`: a run counter, to which each process appends one byte when it exits.
  * - `KEY.PID.partial`: code that is still being written.
  */

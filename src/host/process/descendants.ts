@@ -22,8 +22,8 @@ import { signalEach, treeOf } from './process-tree.ts';
 /** A process in uninterruptible sleep stops late, so the wait for it is bounded. */
 const STOP_WAIT_MS_MAX = 1_000;
 /**
- * Limits the searches in `suspend`. Another user's process cannot be stopped, and might keep
- * forking forever.
+ * The maximum number of times that `suspend` rescans for newly forked processes. A descendant that
+ * runs as another user cannot be stopped, and might keep forking forever.
  */
 const SEARCHES_MAX = 20;
 
@@ -76,7 +76,10 @@ export class Descendants {
   private readonly suspended: ProcessState[] = [];
   private nextSearch: NodeJS.Immediate | undefined;
 
-  /** `leader` gives the id of the command's session, or null once that id may have been reused. */
+  /**
+   * `leader` returns the pid of the command's main process, which is also its session and process
+   * group ID. It returns null once that pid may have been reused.
+   */
   constructor(mark: string, leader: () => number | null) {
     this.mark = mark;
     this.leader = leader;

@@ -1,10 +1,11 @@
 /**
- * Signals process groups, and finds processes that have left their group.
+ * Signals process groups, and finds processes that have left their group by an ID that they inherit
+ * in their environment.
  *
- * A group's id is its leader's pid. The id stays reserved while any member lives, so a signal just
- * after the leader was reaped reaches only that group.
+ * A group's ID is its leader's pid. The kernel does not reuse that pid while any member of the
+ * group is alive, so it is safe to signal the group just after its leader has been reaped.
  *
- * Not guaranteed: finding a process that has left its group (setsid) and cleared its environment.
+ * A process cannot be found if it has both left its group (setsid) and cleared its environment.
  */
 import { closeSync, readFileSync, readdirSync } from 'node:fs';
 import { constants } from 'node:os';

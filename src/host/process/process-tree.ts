@@ -1,8 +1,8 @@
 /**
  * Lists the descendants of a process from /proc.
  *
- * Not guaranteed: a list is complete only if none of its processes starts or ends meanwhile. A
- * process that has lost its parent and left the session is never found.
+ * A list may be incomplete if any of its processes starts or exits while it is being read. Only
+ * parent-child links are followed, so a process whose parent has exited is not found.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { recentProcessTable, stateNow } from './process-table.ts';

@@ -5,7 +5,10 @@
  */
 import type { Environment } from '../../base/records/environment.ts';
 
-/** Lists the variables that a master changed for a rank, with their new and original values. */
+/**
+ * The environment variable in which a `flockstep.mpi` master lists the variables that it changed
+ * for a rank. Its value is a JSON array of `Group` objects.
+ */
 export const REPLACED_VARIABLE = 'FLOCKSTEP_MPI_REPLACED';
 
 /**

@@ -27,8 +27,10 @@ const MARK_NAME = /^run\.(\d+)\.(\d+)\.(\w+)/;
 /** Processes that start within this interval may be background commands of the same script. */
 const TOGETHER_MS = 3_000;
 /**
- * Limits on CPU time, continuous sleep and total time. A process that exceeds one without creating
- * a mark is assumed not to be a flockstep run.
+ * Limits the wait for another process that may still be loading flockstep. If it has created no
+ * mark after using this much CPU time (`usedMs`), after sleeping this long without a break
+ * (`asleepMs`), or this long after our own start (`totalMs`), it is assumed to be some other
+ * program.
  */
 const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const POLL_INTERVAL_MS = 25;
@@ -36,7 +38,10 @@ const POLL_INTERVAL_MS = 25;
 export interface MarkedRun extends ProcessState {
   /** The coordination directory of its job. */
   readonly dir: string;
-  /** Either `start`, or the digest of the path of an upstream job that the run reads. */
+  /**
+   * The kind of mark. `start` means that the run has started. Any other value means that the run
+   * reads the results of an upstream job, and is the digest of that job's path.
+   */
   readonly tag: string;
 }
 
@@ -94,8 +99,8 @@ export const markReading = (dir: string, upstream: readonly string[]): void => {
 };
 
 /**
- * Selects the processes that are older than this one and are not its ancestors. Waiting only for
- * these cannot deadlock.
+ * Selects the processes that this one may wait for without risking a deadlock: those that started
+ * earlier and are not its ancestors.
  */
 const olderAmong = <T extends ProcessState>(processes: readonly T[]): T[] => {
   const ancestors = new Set([process.pid]);
@@ -141,7 +146,8 @@ const isAwake = (pid: number): boolean =>
 
 /** Resolves once the process or a descendant has a mark, or is evidently not loading flockstep. */
 export const awaitMark = async (other: ProcessState): Promise<void> => {
-  // Time 0 is the start of this process.
+  // When the other process was last seen awake. The initial 0 is the start of our own process, from
+  // which `performance.now()` counts.
   let awakeAtMs = 0;
   while (stateNow(other) !== null && performance.now() < LOADING.totalMs) {
     const tree = treeOf(other.pid);

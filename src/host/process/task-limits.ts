@@ -19,7 +19,11 @@ export const ownLimit = (name: string): number => {
 const CAP_SYS_ADMIN = 21n;
 const CAP_SYS_RESOURCE = 24n;
 
-/** The kernel does not apply the process limit to root or to these capabilities, outside user namespaces. */
+/**
+ * Whether this process is exempt from `ulimit -u`. The kernel exempts root and processes with
+ * CAP_SYS_ADMIN or CAP_SYS_RESOURCE, but not if they have these privileges only inside a user
+ * namespace.
+ */
 const isExempt = (status: string): boolean => {
   if (!/^(\s*0\s+0\s+4294967295\s*)?$/.test(textOrEmpty('/proc/self/uid_map'))) return false;
   const rights = BigInt(`0x${/^CapEff:\s*([0-9a-f]+)$/m.exec(status)?.[1] ?? '0'}`);

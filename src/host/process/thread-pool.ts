@@ -93,7 +93,10 @@ export const removePoolVariables = (): void => {
 const threadsOf = (poolSize: string | undefined): number =>
   poolSize === undefined ? THREADS_DEFAULT : Number.parseInt(poolSize, 10) || 1;
 
-/** The threads beyond Node's default that each of `masters` masters gets from `poolVariables`. */
+/**
+ * Returns how many threads `poolVariables(masters)` adds to each master's pool, compared with
+ * Node's default size.
+ */
 export const addedThreads = (masters: number): number =>
   threadsOf(poolVariables(masters)[SIZE]) - THREADS_DEFAULT;
 

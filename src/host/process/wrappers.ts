@@ -1,4 +1,7 @@
-/** Finds the target in a command such as `timeout 90 ./app {}`. */
+/**
+ * Finds the program under test in a command that starts with wrapper programs: `./app` in
+ * `timeout 90 ./app {}`.
+ */
 import { basename } from 'node:path';
 import { locateHere } from './locate-program.ts';
 

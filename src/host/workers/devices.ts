@@ -2,7 +2,8 @@
  * Finds the devices (GPUs) that commands may use. They come from environment variables or, failing
  * that, from the driver.
  *
- * Not guaranteed: that a program uses only the devices that it is given.
+ * Devices are assigned to a command only through its environment, so nothing prevents it from using
+ * others.
  */
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -18,8 +19,10 @@ const VARIABLES = [
   'GPU_DEVICE_ORDINAL',
 ];
 /**
- * These variables hold Slurm's node-wide device numbers. When cgroups confine a job, step or task,
- * the driver and VARIABLES renumber its devices from 0 (srun(1); gres_common.c).
+ * The variables in which Slurm lists the allocated devices by their real numbers on the node. These
+ * can differ from the numbers in CUDA_VISIBLE_DEVICES and the like: when cgroups hide the other
+ * devices, the visible ones are renumbered from 0. See srun(1), and gres_common.c in Slurm's
+ * source.
  */
 const JOB_VARIABLES = ['SLURM_STEP_GPUS', 'SLURM_JOB_GPUS'];
 const JOB_ID_VARIABLES = ['SLURM_JOB_ID', 'PBS_JOBID', 'LSB_JOBID'];
@@ -85,8 +88,10 @@ const jobIn = (environment: Environment): string => {
 };
 
 /**
- * Builds host-wide device IDs. A device number is meaningful only within one job, step or task, so
- * it is prefixed with that scope. Slurm's node-wide numbers are used where they can be matched up.
+ * Builds device IDs that masters on the same host can compare. Device "0" may be a different GPU in
+ * each batch job, step or task, so a number is prefixed with that scope, as in `1234:0`. If the
+ * visible devices are exactly those that Slurm allocated, their real numbers on the node are used
+ * instead. A UUID needs no prefix.
  */
 const identifiersOf = (names: readonly string[], environment: Environment): string[] => {
   const job = jobIn(environment);
@@ -102,9 +107,9 @@ const identifiersOf = (names: readonly string[], environment: Environment): stri
 };
 
 /**
- * Returns the device names when none of VARIABLES is set. If the driver lists more devices than
- * Slurm allocated, or none, the allocation is used. Otherwise any unallocated devices are already
- * hidden, so the driver's list is used.
+ * Returns the device names when none of VARIABLES is set. Normally these are the devices that the
+ * driver lists. Slurm's list of allocated devices is used instead if the driver lists none, or if
+ * it lists more than were allocated, which means that other jobs' devices are visible too.
  */
 const namesFromDriver = (environment: Environment, listing: string): string[] => {
   const allocated = allocatedIn(environment);

@@ -1,17 +1,18 @@
 /**
  * The worker host: the child process of a master that starts all of its commands. In this file,
- * "host" means this process, not the machine.
+ * "host" means this process, not the machine. An "assignment" is the master's instruction to run
+ * one item's command on one worker.
  *
- * It keeps process creation off the master's event loop, and owns the log of command output. When
- * the pipe to the master closes, the host sends TERM to all process groups, sends KILL after the
- * grace period, and exits. TSTP suspends all commands, and CONT resumes them. They are also
- * suspended when the run permit, which the master renews with each heartbeat, expires
+ * The host keeps process creation off the master's event loop, and writes the log of command
+ * output. When the pipe to the master closes, the host sends TERM to all process groups, sends KILL
+ * after the grace period, and exits. TSTP suspends all commands, and CONT resumes them. They are
+ * also suspended when the run permit, which the master renews with each heartbeat, expires
  * (run-permit.ts).
  *
  * Guarantee: while the host is alive, no process group outlives its command, and no command
  * outlives the master by more than the grace period plus about a second. If the host is killed, the
- * master's pool kills the groups that the host has reported. Not guaranteed: any cleanup if both
- * are killed at once. The commands then run to completion, and their results are not published.
+ * master kills the groups that the host has reported (pool.ts). If both are killed at once, the
+ * commands run to completion, but their results are not published.
  *
  * Usage: node host.js, with the pipe to the master as descriptor 3. The first line is the
  * configuration.
@@ -67,7 +68,7 @@ mapUncaughtErrors();
 
 export interface HostConfiguration {
   readonly workers: number;
-  /** The path of the master's log on this host. */
+  /** The path of the log of command output, as seen from this machine. */
   readonly logPath: string;
   /** Identifies the processes that this host starts, through their environment. */
   readonly mark: string;
@@ -81,15 +82,19 @@ export interface HostConfiguration {
 }
 
 /**
- * The host reports file operations in these directories that hang for `deadlineMs`. All of them run
- * in the thread pool, so they cannot block its event loop.
+ * Configures hang detection: the host reports any file operation in `directories` that has not
+ * returned after `deadlineMs`. These operations all run in the thread pool, so the event loop
+ * remains free to detect them.
  */
 export interface HostGuard {
   readonly directories: readonly string[];
   readonly deadlineMs: number;
 }
 
-/** How often a long-running command's output reaches the log, and its signal mask is sampled. */
+/**
+ * How often to flush each running command's output to the log, and to sample which signals the
+ * command ignores.
+ */
 const POLL_MS = 250;
 const DESCRIPTOR = 3;
 /**
@@ -206,10 +211,13 @@ class Host {
   }
 
   /**
-   * Handles a signal sent to the host. A launcher that signals the host has probably signalled the
-   * commands too. However, the host is also signalled when a user kills all `node` or `flockstep`
-   * processes by name, which does not reach the commands. The Python helper (python-starter.ts)
-   * does not match those names, so while it is running, only the signals that it receives are used.
+   * Handles a signal sent to the host. The goal is to detect that a launcher has signalled every
+   * process of the job, so that a command that then exits counts as interrupted.
+   *
+   * A signal to the host is weak evidence of that, because a user who kills all `node` or
+   * `flockstep` processes by name reaches the host but not the commands. The Python helper
+   * (python-starter.ts) does not match those names, so while it is running, only the signals that
+   * it receives are used.
    */
   receiveSignal(signal: string): void {
     if (!this.starter.isReady) this.noteSignal(signal);
@@ -347,8 +355,8 @@ class Host {
     const elapsed = (): number => Math.round(performance.now() - startedAt);
     for (const stream of ['stdout', 'stderr'] as const)
       worker[stream].onData = (chunk) => {
-        // Stop delaying reads on the other stream, because delays would change how the log
-        // interleaves the two.
+        // To save CPU time, a pipe may delay its reads (command/capture-pipe.ts). Turn that off for
+        // the other stream, or the log would interleave stdout and stderr in the wrong order.
         worker[stream === 'stdout' ? 'stderr' : 'stdout'].stopSpacing();
         return output.push(stream, chunk, elapsed()) ?? this.log.caughtUp();
       };

@@ -56,8 +56,9 @@ export interface ResourceOptions extends CommandSource {
   /** A shell command that runs once on each machine. */
   readonly setup?: string;
   /**
-   * If `pooled` is set, the master reserves that many devices as a pool, and each assignment
-   * specifies its share.
+   * The GPUs to use. Normally each worker gets `perItem` devices of its own. If `pooled` is set,
+   * the master reserves that many devices for all workers together, and each command is given some
+   * of them.
    */
   readonly devices?: { readonly perItem: number; readonly pooled?: number; readonly all: Devices };
   /** The number of CPUs per command, unless the assignment overrides it. */
@@ -152,7 +153,8 @@ export class HostResources {
   /** The indexes of the pooled devices. */
   private pooled: readonly number[] = [];
   /**
-   * The worker of each assignment, by lease. Tracked only when commands use a fraction of a device.
+   * Maps the lease of each unfinished command to its worker. Tracked only when commands use a
+   * fraction of a device, to balance them across the devices.
    */
   private readonly sharers = new Map<string, number>();
   private readonly environments = new Map<number, Record<string, string>>();

@@ -3,7 +3,8 @@
  * Otherwise an MPI library in a command would attach to the MPI job that launched the masters, and
  * treat other items as its peers.
  *
- * The variables are listed individually, because the user's own settings share the same prefixes.
+ * Removing everything with a prefix such as OMPI_ would also remove the user's own settings, so the
+ * variables are listed individually.
  */
 import { type Environment, withoutVariables } from '../../base/records/environment.ts';
 import { outsideRank } from '../process/rank-variables.ts';

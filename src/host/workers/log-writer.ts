@@ -3,8 +3,8 @@
  *
  * Guarantee: lines are complete unless the process or the file system dies during an append, and
  * the record after a failed append starts on a new line. A failure never stops a command. It is
- * reported once per errno, and the lost records are counted. Not guaranteed: durability, because no
- * result depends on the log. A killed process loses up to WRITE_INTERVAL_MS of records.
+ * reported once per errno, and the lost records are counted. The log is not synced, because no
+ * result depends on it. A killed process loses up to WRITE_INTERVAL_MS of records.
  *
  * The file is closed after each batch. While it is open, an NFS client may not flush the data, and
  * a MooseFS client holds a lock that blocks readers on other hosts.
@@ -48,7 +48,10 @@ export class LogWriter {
   private readonly onFailure: (text: string) => void;
   private readonly reportedErrnos = new Set<string>();
   private readonly lines: string[] = [];
-  /** The index entry for each element of `lines`. Only logs of command output are indexed. */
+  /**
+   * One entry per element of `lines`, for the log's index: a separate file with which readers find
+   * an item's lines without scanning the log. Only logs of command output have an index.
+   */
   private readonly indexed: IndexedLine[] = [];
   private index: LogWriter | null = null;
   private fileBytes = 0;

@@ -100,8 +100,9 @@ export const refusedResult = (
 };
 
 /**
- * Builds the failure result for a malformed assignment. Null if the line is not an assignment or
- * does not identify a lease.
+ * Builds a failure result for a malformed assignment (a request to run one item's command), so that
+ * the master does not wait for it forever. Returns null if the line is not an assignment, or lacks
+ * a valid worker, item and token.
  */
 export const answerToRefused = (line: string, reason: string): WorkerResult | null => {
   const { schema, worker, item, token } = (parseJson(line) ?? {}) as Record<string, unknown>;

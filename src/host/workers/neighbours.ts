@@ -6,8 +6,9 @@
  * change is made under a registry-wide lock, which is held for about a millisecond.
  *
  * Guarantee: no resource is given to two masters, even while the commands of a killed master are
- * still being terminated. The next master removes the directories of dead masters. Not guaranteed:
- * any coordination between masters that do not share /tmp, such as batch jobs with a private /tmp.
+ * still being terminated. The next master removes the directories of dead masters. Masters that do
+ * not share /tmp, such as batch jobs with a private /tmp, have separate registries and are not
+ * coordinated.
  */
 import { randomBytes } from 'node:crypto';
 import { closeSync, ftruncateSync, openSync, readdirSync, unlinkSync, writeSync } from 'node:fs';
@@ -28,7 +29,10 @@ const GUARD_MS_MAX = 5_000;
 const PAUSE_MS = 2;
 
 export interface Setup {
-  /** The digest of the job and the command. */
+  /**
+   * A digest of the job and its `--setup` command. Masters with the same key share one execution of
+   * that command.
+   */
   readonly key: string;
   readonly state: 'runs' | 'done' | 'failed';
   readonly directory: string;
@@ -56,8 +60,9 @@ export interface HeldResources {
   readonly directories: readonly string[];
   readonly setup: Setup | null;
   /**
-   * The `processMark` of the worker host, the child process that runs the commands. It outlives a
-   * killed master.
+   * The pid and start time of the worker host, the child process that runs the master's commands.
+   * It outlives a killed master while it terminates them, and the resources stay reserved until it
+   * has exited.
    */
   readonly host: string | null;
 }

@@ -1,8 +1,7 @@
 /**
  * Gives each command dedicated CPUs (`--pin`). The command is run through taskset(1), which works
- * however the command is spawned and sets the affinity before its first instruction.
- *
- * Not guaranteed: that a command stays on those CPUs. A program may change its own affinity.
+ * however the command is spawned and sets the affinity before its first instruction. Nothing
+ * prevents a program from changing its own affinity later.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import { FlockstepError } from '../../base/errors/errors.ts';
@@ -13,7 +12,7 @@ import { textOrEmpty } from '../process/small-file.ts';
 export interface PinOptions {
   /** The path of taskset. */
   readonly program: string;
-  /** The CPUs that the master may use, in allocation order. */
+  /** The CPUs that the master may use, in the order in which to hand them out. */
   readonly all: readonly number[];
   /**
    * If set, the master reserves this many CPUs as a pool, and each command borrows as many as its
@@ -23,9 +22,10 @@ export interface PinOptions {
 }
 
 /**
- * Returns the online CPUs in this process's affinity mask, in allocation order. Single-CPU commands
- * are spread over different cores first. Multi-CPU commands get the hardware threads of a core
- * together.
+ * Returns the online CPUs in this process's affinity mask, in the order in which to hand them out.
+ * If each command gets one CPU (`isOneEach`), one hardware thread of every core comes first, so
+ * that commands share a core only when necessary. Otherwise the threads of a core are adjacent, so
+ * that they go to the same command.
  */
 export const allowedCpus = (isOneEach: boolean, read = textOrEmpty): number[] => {
   const system = '/sys/devices/system/cpu';

@@ -1,18 +1,19 @@
 /**
  * The master's interface to the worker host, the child process that runs its commands ("the host"
- * in this file). The pool sends assignments, delivers results, and shuts down in bounded time.
- * Workers are numbered 1..size.
+ * in this file). The pool sends assignments (requests to run one item's command), and shuts down in
+ * bounded time. It reports to the master through the `result`, `ready` and `died` callbacks of
+ * `WorkerEvents`. Workers are numbered 1..size.
  *
  * Guarantees:
- * - A result is delivered before the `ready` that follows it.
+ * - A worker's result is delivered before the worker is reported ready again.
  * - An assignment is either sent before `assign` returns or expires after ASSIGNMENT_TTL_MS. A
  *   master that hangs in a file operation may lose its leases, and must not start stale work when
  *   it wakes up.
  * - If the host dies, every process group that it reported and every process with its mark (a
  *   unique ID in the environment) is killed before `died` is called.
- * - A message that does not match its schema is quarantined (counted and discarded). Unless it was
- *   an acknowledgement, it may have carried a result, so the pool fails rather than let an item
- *   hang.
+ * - A message that does not match its schema is quarantined (counted and discarded). It may have
+ *   carried a result, so the pool then fails rather than wait forever for that item. The exception
+ *   is a worker's acknowledgement of a stop request.
  * - The pool fails if the host has not terminated its commands KILL_ANSWER_MS_MAX after the kill
  *   grace period.
  */
@@ -71,8 +72,9 @@ const KILL_ANSWER_MS_MAX = 10_000;
 /** The longest interval between two checks of the shutdown deadline. */
 const POLL_MS_MAX = 50;
 /**
- * The host hands back an assignment that takes longer than this to arrive. Even a busy event loop
- * iteration in the master is shorter.
+ * The lifetime of an assignment that is buffered instead of sent at once. If it arrives later than
+ * this, the host hands it back without running it. Buffering lasts one iteration of the master's
+ * event loop, which takes this long only if the master has stalled.
  */
 const ASSIGNMENT_TTL_MS = 250;
 /**
@@ -93,7 +95,10 @@ export interface PoolOptions {
   readonly spare?: SpareHost;
   /** If omitted, hung writes of logs or command output are not detected. */
   readonly guard?: HostGuard;
-  /** See `WorkerPool`. */
+  /**
+   * If true, the pool is started only once there is an item to run. See
+   * `WorkerPool.startsOnDemand`.
+   */
   readonly startsOnDemand?: boolean;
   /** Gets the commands' environment once `--setup` has succeeded, before any of them starts. */
   readonly onSetUp?: (environment: Readonly<NodeJS.ProcessEnv>) => void;
@@ -105,7 +110,10 @@ export interface PoolOptions {
   readonly onCrash?: (trace: readonly string[]) => void;
 }
 
-/** The fields that stay in the master. HostResources turns them into variables and arguments. */
+/**
+ * The fields of `Assignment` that are not sent to the host, because HostResources has already
+ * turned them into environment variables and arguments.
+ */
 type MasterFields = 'cpus' | 'gpus' | 'devices';
 
 /**
@@ -148,7 +156,10 @@ export class HostedWorkerPool implements WorkerPool {
   private readonly idle = new Set<number>();
   /** Workers that have never been ready. */
   private readonly unstarted: Set<number>;
-  /** Idle workers whose `ready` event waits for devices or `--setup`. */
+  /**
+   * Idle workers that have not been reported to the master as ready, because they are still waiting
+   * for devices, CPUs or `--setup`.
+   */
   private readonly unadmitted = new Set<number>();
   /** The assignments without a result, at index worker - 1. */
   private readonly assigned: Assignment[][];
@@ -366,7 +377,10 @@ export class HostedWorkerPool implements WorkerPool {
     return outcome;
   }
 
-  /** Polls at the deadline, and again if the timer fired early. */
+  /**
+   * Checks periodically whether the shutdown deadline has passed. A single timeout would not do,
+   * because a file server outage postpones the deadline.
+   */
   private pollFrom(deadlineMs: number): NodeJS.Timeout {
     const poll = (): void => {
       if (this.now() >= deadlineMs) this.feed({ kind: 'poll' });

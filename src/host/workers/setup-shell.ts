@@ -48,8 +48,9 @@ const SAVE_BEFORE_END =
  *
  * - Save the environment before any `exec` or `exit`, because `exec` skips the EXIT trap and the
  *   setup may replace that trap.
- * - Record each `export` and `unset`. Even if it changes nothing here, it may matter to another
- *   master with a different environment.
+ * - Record each `export` and `unset`. Comparing the saved environments would miss `export A=1` if A
+ *   was already 1. Other masters on this machine reuse this setup's changes, and their A may
+ *   differ.
  * - Make `echo` treat backslashes as /bin/sh does, for setups written for /bin/sh.
  * - Define `module`, `conda` and `mamba`, which are shell functions that non-interactive shells may
  *   lack.

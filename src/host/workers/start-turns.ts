@@ -1,11 +1,11 @@
 /**
- * Enforces `--delay`, the minimum time between starts of a job's commands on this machine. A master
- * must take a turn before it starts a command. The latest turn of each job is recorded in a file in
- * the local registry (neighbours.ts).
+ * Enforces `--delay`, the minimum time between starts of a job's commands on this machine. Before
+ * starting a command, a master takes a "turn", which blocks other starts until the command has
+ * started and the delay has passed. The latest turn of each job is recorded in the registry, a
+ * local directory that this user's masters share (neighbours.ts).
  *
  * Guarantee: the delay is measured from when the previous command is known to have started, unless
- * starting it takes longer than START_MS_MAX. Not guaranteed: any coordination between masters that
- * do not share /tmp.
+ * starting it takes longer than START_MS_MAX. Masters that do not share /tmp are not coordinated.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,7 +21,10 @@ const START_MS_MAX = 30_000;
 const STARTING_POLL_MS = 10;
 
 interface Turn {
-  /** A monotonic clock reading. That clock resets on reboot. */
+  /**
+   * When the turn was recorded, by the monotonic clock. That clock resets on reboot, so a time in
+   * the future is treated as expired.
+   */
   readonly sinceMs: number;
   readonly forMs: number;
   readonly isStarting: boolean;
@@ -33,7 +36,8 @@ type Turns = Record<string, Turn>;
 const leftMs = (turn: Turn | undefined): number => {
   if (turn === undefined) return 0;
   const passedMs = monotonicMs() - turn.sinceMs;
-  // The clock is rounded down, so one more millisecond must pass.
+  // Add one millisecond, because clock readings are rounded down and the delay must never be too
+  // short.
   return passedMs < 0 ? 0 : Math.max(0, turn.forMs + 1 - passedMs);
 };
 

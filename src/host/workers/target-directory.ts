@@ -73,14 +73,15 @@ const mirrorOf = (path: string, scratch: string): string =>
   scratch + `/${LEVEL}`.repeat(withParents(path).length);
 
 /**
- * The path of the stamp file. It contains the path of the user's directory, and is older than any
- * file that the target creates.
+ * The path of the stamp file, which is written once the mirror is complete. It contains the path of
+ * the user's working directory. Its mtime separates files that the target has created (newer) from
+ * user files that the target has moved into the mirror (older).
  */
 const stampOf = (scratch: string): string => `${scratch}/${LEVEL}-made`;
 
 /**
- * Directories that could not be mirrored. Cached to avoid listing a large directory again for each
- * batch.
+ * Directories that could not be mirrored. Cached so that later calls do not list a huge directory
+ * again.
  */
 const unlinkable = new Set<string>();
 
@@ -190,7 +191,10 @@ export const returnMovedFiles = (scratch: string, source = workingDirectory()): 
   });
 };
 
-/** The deepest scratch directory of a target is workspace-N/crashes/target-N. */
+/**
+ * How many levels `returnAllMovedFiles` descends to find mirrors. The deepest are in
+ * workspace-N/crashes/target-N.
+ */
 const SCRATCH_DEPTH_MAX = 3;
 
 /**

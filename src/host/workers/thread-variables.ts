@@ -5,8 +5,9 @@ import table from '../../python/flockstep/mpi/_rank/thread_variables.json' with 
 const OPENMP = 'OMP_NUM_THREADS';
 
 /**
- * Maps each thread count variable to the alternatives that its library also reads. A variable is
- * left alone if the user has set an alternative, because it would override the user's choice.
+ * Maps each thread count variable to the other variables from which its library can also take the
+ * count. If the user has set one of those, flockstep does not set the variable, which could
+ * override the user's choice.
  */
 const COUNTS: Readonly<Record<string, readonly string[]>> = table;
 

@@ -25,9 +25,9 @@ export interface AllocationRequest {
   readonly cpus?: number | undefined;
   readonly gpus?: number | undefined;
   /**
-   * The requirements of the largest items. The batch job must get at least this much, even if it
-   * takes a whole node. A value is 0 if the items do not specify it, and never exceeds `cpus` or
-   * `gpus` if those are given.
+   * The most CPUs, memory and GPUs that any single item needs. The batch job must get at least this
+   * much, so when it requests a whole node, that node must be large enough. A value is 0 if the
+   * items do not specify it, and never exceeds `cpus` or `gpus` if those are given.
    */
   readonly least: { readonly cpus: number; readonly memoryBytes: number; readonly gpus: number };
   /**
@@ -45,8 +45,8 @@ export interface AllocationRequest {
 export interface AllocationPlan {
   readonly options: readonly string[];
   /**
-   * Alternative option lists that request less than a whole node's memory, in the order to try
-   * them.
+   * Option lists to try in order if the site rejects `options` because they request all of a node's
+   * memory. Each requests less.
    */
   readonly fallbacks?: readonly (readonly string[])[];
   /** The name that the user wants for the batch jobs, if any. */
@@ -178,9 +178,10 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
 export interface BatchSystem<Name extends SystemName = SystemName> extends EnclosingJob<Name> {
   readonly script: ScriptSyntax;
   /**
-   * A feature name that this system's submissions list in their `requires` field, so that a release
-   * without support for the system rejects them clearly. Set for systems that some releases before
-   * 0.2.0 lack, although they read the same storage format (5).
+   * A feature name to store in the `requires` field of this system's submissions. A flockstep
+   * release that does not know the name refuses the submission with a clear error. This is needed
+   * for batch systems that were added without changing the storage format (version 5): some
+   * releases before 0.2.0 can open such a job, but do not support its batch system.
    */
   readonly capability?: NonNullable<Submission['requires']>[number];
   /** The option of `submit` that keeps batch jobs off the host HOST, if the system has one. */
@@ -190,7 +191,9 @@ export interface BatchSystem<Name extends SystemName = SystemName> extends Enclo
    * submission.
    */
   readonly loginVariables?: readonly string[];
-  /** Set if cancelling a waiting batch job does not release the batch jobs that depend on it. */
+  /**
+   * Set if, after a waiting batch job is cancelled, the batch jobs that depend on it never start.
+   */
   readonly losesDependents?: true;
   /**
    * Set if a cancelled batch job on a dead node stays in the queue, blocking its dependents, until

@@ -1,8 +1,9 @@
 /**
  * Determines what the batch jobs of a pipeline step must wait for. Where possible, they are queued
- * with a dependency on the batch jobs of the upstream steps. This requires a batch system that
- * releases dependents however the upstream batch jobs end. Otherwise nothing is queued yet, and the
- * upstream step submits the batch jobs later (later-steps.ts).
+ * at once, with a dependency on the batch jobs of the upstream steps. This works only if the batch
+ * system starts a dependent job regardless of whether its dependency succeeded, failed or was
+ * cancelled. Otherwise nothing is queued yet, and the upstream step submits the batch jobs later
+ * (later-steps.ts).
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { findJob } from '../reader/open.ts';

@@ -1,7 +1,7 @@
 /**
  * Handles work that is added after a submission (one `flockstep submit` and its batch jobs) has
- * finished. A finished submission cannot be reopened, so a follow-up submission is created, with
- * the same script and a new batch job name.
+ * been closed, that is, marked as needing no more batch jobs. A closed submission cannot be
+ * reopened, so a follow-up submission is created, with the same script and a new batch job name.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { regenerateBatchJobName } from './names.ts';

@@ -1,8 +1,10 @@
 /**
  * Propagates a job's state changes (pause, stop, completion) to the downstream pipeline steps that
- * read it and were queued with `flockstep submit`. Each such step registers a file in the job's
- * `submissions/later/`. The file is only a hint: the step's own record determines whether it still
- * reads the job.
+ * read its results and were queued with `flockstep submit`. The stored state of one `submit` is
+ * called a submission, and is "open" until it finishes or is stopped.
+ *
+ * Each downstream step registers itself with a file in the job's `submissions/later/`. That file
+ * may be out of date, so the step's own list of upstream jobs is checked before acting on it.
  */
 import { realpathSync } from 'node:fs';
 import type { RealDirectory } from '../../host/fs/directory.ts';
@@ -135,8 +137,9 @@ export const detachLaterSteps = async ({
 };
 
 /**
- * Withdraws the waiting downstream batch jobs. Call this before cancelling a paused job's batch
- * jobs, which would let their dependents start.
+ * Cancels the waiting batch jobs of the downstream steps when this job is paused. Call this before
+ * cancelling the job's own batch jobs, because that would satisfy the dependencies and let the
+ * downstream ones start.
  */
 export const holdLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach((await laterSteps(directory)).toReversed(), () => Promise.resolve({}));

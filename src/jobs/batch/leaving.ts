@@ -12,7 +12,10 @@ import { isBatchError, batchOptionsDigest, reconcile, type Reconcilable } from '
 import { doublingPauses } from '../../base/async/waiting.ts';
 
 export interface Leaving {
-  /** Null in version 1 submissions, which have no tickets. */
+  /**
+   * The number of this batch job's ticket. Null if the job was submitted in the oldest stored
+   * format (version 1), which has no tickets.
+   */
   readonly ticket: number | null;
   readonly slot: string;
   readonly log: (text: string) => void;
@@ -20,8 +23,8 @@ export interface Leaving {
 
 const PAUSE_MS = { first: 1_000, most: 8_000 };
 /**
- * How long to keep retrying. This matters only without a time limit, because otherwise the
- * allocation usually ends first.
+ * How long to keep retrying. This matters only if the batch job has no time limit, because such a
+ * limit usually kills the master first.
  */
 const RETRY_MS_MAX = 3_600_000;
 /**
@@ -53,8 +56,9 @@ const latestOf = async ({ tickets }: Reconcilable, ticket: number): Promise<numb
 };
 
 /**
- * Returns false on a file system error, so that a replacement is still requested: the error may be
- * specific to this node.
+ * Whether the submitted job is known to have finished or been stopped, so that it needs no more
+ * batch jobs. Returns false on a file system error, which may affect only this node and must not
+ * prevent a replacement.
  */
 const isKnownClosed = (submission: Reconcilable): boolean =>
   unlessFailing(() => submission.isClosed) === true;
@@ -128,8 +132,9 @@ export class Replacement {
   }
 
   /**
-   * Records the rejection if this host was not even allowed to read the queue. `reconcile` records
-   * only rejected submit requests, and none was made.
+   * Stores the error, so that the user can see it later, if this host was not even allowed to list
+   * the queue. Rejections are normally stored by `reconcile` when it submits a batch job, but in
+   * this case it never got that far.
    */
   private async noteRefusal(error: FlockstepError): Promise<void> {
     const { submission } = this;
@@ -146,8 +151,8 @@ export class Replacement {
     if (await mayRequeue(submission, ticket).catch(onFailure(true))) {
       const requeue = await system.requeue(record);
       if (typeof requeue === 'number') return isKnownClosed(submission) ? null : requeue;
-      // A concurrent `stop` does not cancel running batch jobs, so cancel this one now that it is
-      // queued again.
+      // The job was stopped or has finished during the requeue. A `stop` cancels only waiting batch
+      // jobs, and may have skipped this one because it was still running, so cancel it now.
       if (requeue === 'requeued' && isKnownClosed(submission)) await reconcile(submission);
       if (requeue === 'requeued') return null;
     }

@@ -22,8 +22,8 @@ export class OwnTicket {
     const { ticket, log } = this.leaving;
     if (submission.isClosed) {
       log('the job has ended or was stopped: this allocation is not needed');
-      // Cancel any remaining batch jobs, in case the batch system was unresponsive when the
-      // submission was closed.
+      // Cancel any batch jobs that are still waiting. An earlier attempt to do so, when the job
+      // finished or was stopped, may have failed because the batch system was unresponsive.
       await reconcile(submission);
       return false;
     }

@@ -22,7 +22,10 @@ import { ALLOCATION_LOGS, StoredSubmission } from './submission.ts';
 type Allocations = NonNullable<Status['allocations']>;
 
 const SHARED_MS = 10_000;
-/** Leaves room for the remedy in an error message. */
+/**
+ * The batch system's error text is truncated to this length, so that our advice still fits in the
+ * message after it.
+ */
 const CAUSE_CHARACTERS_MAX = 300;
 /**
  * Limits the batch jobs checked for out-of-memory kills, because `wait` polls twice a second and a

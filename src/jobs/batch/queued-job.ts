@@ -1,7 +1,10 @@
 /**
- * Presents a submitted job whose masters have not started listing its inputs. Its ledger is missing
- * or still reflects the previous run. This file overlays the items that `submit` found when it
- * checked the inputs ("the check"), and any requests made since.
+ * Provides item counts and result listings for a submitted job whose masters have not started
+ * listing its inputs. Its ledger is then missing or still reflects the previous run.
+ *
+ * `submit` checks the inputs before queueing the job, and stores the items that have to run ("the
+ * check"). This file combines those items, and any `add` or `cancel` requests made since, with the
+ * existing ledger.
  */
 import type { RealDirectory } from '../../host/fs/directory.ts';
 import { openCoordinationForReading } from '../../host/fs/open.ts';
@@ -75,7 +78,10 @@ export class QueuedJob {
   readonly submission: StoredSubmission;
   /** The job before this submission. Null if there is no ledger. */
   readonly job: JobReader | null;
-  /** The end of the request log when this object was created. */
+  /**
+   * The latest position and state of the job's log of requests (`add`, `cancel` and so on) when
+   * this object was created.
+   */
   readonly end: LogEnd;
 
   private constructor(submission: StoredSubmission, job: JobReader | null, end: LogEnd) {

@@ -44,7 +44,10 @@ export interface Reconcilable {
   readonly hasBegun: boolean;
   /** The variables that its batch jobs get, if they are not those of this process. */
   readonly environment?: NodeJS.ProcessEnv | undefined;
-  /** Null for a submission of version 1, whose batch jobs have no tickets. */
+  /**
+   * The desired node count and batch options. Null for a submission in the oldest stored format
+   * (version 1), whose batch jobs have no tickets.
+   */
   wanted(): Promise<Nodes | null>;
   isPaused(): Promise<boolean>;
   /** The upstream batch jobs to wait for. If omitted, there are none. */
@@ -61,7 +64,10 @@ export interface ReconcileOptions extends NodeDemand {
   readonly isTyped?: boolean;
   /** New batch jobs start after these have ended. */
   readonly after?: readonly string[];
-  /** Cancels the running batch jobs too, if the submission is closed. */
+  /**
+   * Once the job has finished or been stopped (`isClosed`), its waiting batch jobs are cancelled.
+   * If this is set, the running ones are cancelled too.
+   */
   readonly endsRunning?: boolean;
   /** The caller's own batch job, which `endsRunning` does not cancel. */
   readonly spared?: string;
@@ -109,7 +115,9 @@ class Reconciler implements ReconcileProgress {
    */
   private emptySinceMs: number | null = null;
   private count = 0;
-  /** Cached until the next poll of the queue. */
+  /**
+   * The upstream batch jobs that new ones must wait for. Cached until the next poll of the queue.
+   */
   private awaited: AwaitedJobs | undefined;
   /** The error from the last submit request whose outcome is unknown. */
   private unanswered: FlockstepError | null = null;
@@ -124,9 +132,10 @@ class Reconciler implements ReconcileProgress {
 
   doubtedMs(ticket: number): number {
     const now = this.submission.clock.now();
-    // Count only the time since the queue listing became empty, if that is shorter. An empty
-    // listing may be a transient error, and hide a previously listed batch job that must be
-    // cancelled.
+    // Returns how long the ticket's batch job has been missing from the queue or terminating; after
+    // a timeout, the caller gives up on it. The time restarts from zero when the whole listing
+    // becomes empty. That may be a transient error of the batch system, and acting on it at once
+    // could overlook a batch job that needs to be cancelled.
     return now - Math.max(this.doubtedSince.get(ticket) ?? now, this.emptySinceMs ?? -Infinity);
   }
 
@@ -225,8 +234,9 @@ class Reconciler implements ReconcileProgress {
     const { ticket, id = '' } = matchUnconfirmedTicket(this.queue, now) ?? {};
     if (ticket === undefined || !this.own.has(ticket.number)) return;
     if (this.lost > 0) {
-      // This batch job could instead be a late arrival from an earlier request, whose ticket is
-      // revoked. Cancel it and submit again.
+      // This call has already given up on an earlier submit request and revoked its ticket. The
+      // batch job that was found may come from that request instead, and would then do no work. The
+      // two cannot be told apart, so cancel it and submit again.
       await system.cancel(record, [id]);
       await tickets.revoke(ticket.number, recallPolicyOf(ticket));
       this.lost += 1;

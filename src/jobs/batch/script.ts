@@ -1,9 +1,10 @@
 /**
  * Generates the batch script for `submit`.
  *
- * Guarantee: each of the user's arguments reaches the master unchanged, whatever bytes it contains,
- * and none appears at the start of a line. The script contains no control characters except
- * newlines, because sbatch rejects some of them.
+ * Guarantee: each of the user's arguments reaches the master unchanged, whatever bytes it contains.
+ * None appears at the start of a line, where the batch system could mistake it for a directive such
+ * as #SBATCH. The script contains no control characters except newlines, because sbatch rejects
+ * some of them.
  */
 import { SIZE_POOL_IN_SHELL } from '../../host/process/thread-pool.ts';
 import { bytesOfText, hasRawBytes } from '../../base/strings/bytes.ts';
@@ -30,8 +31,9 @@ const line = (words: readonly string[]): string => words.map(quoted).join(' ');
 export const RESTARTS_VARIABLE = 'flockstep_restarts';
 
 /**
- * A `requeueLine` that does not involve the batch system: the script re-executes itself within the
- * same allocation.
+ * Returns a shell line that re-executes the script within the same allocation, at most `max` times.
+ * Batch systems that cannot requeue a batch job use it as their `requeueLine`, to recover from a
+ * killed master.
  */
 export const restartLine = (max: number): string => {
   const count = `\${${RESTARTS_VARIABLE}:-0}`;

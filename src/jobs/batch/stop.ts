@@ -24,8 +24,9 @@ export const stoppedEnd = (text: string): End => ({
 });
 
 /**
- * True if the request log has a stop for this submission, even if the `stop` command died before
- * ending it.
+ * Whether the user has stopped this submission. This reads the job's stored requests, so it is true
+ * even if `flockstep stop` died after storing its request but before marking the submission as
+ * ended.
  */
 export const isStopped = async (submission: StoredSubmission): Promise<boolean> => {
   const end = await readAt(submission, await listedPosition(submission.directory));

@@ -1,9 +1,10 @@
 /**
- * Stores copies of the input lists and tables that `submit` has checked, as
- * submissions/<n>/inputs/<sha256>.
+ * Stores copies of the input lists and tables that `flockstep submit` has checked, so that the
+ * batch jobs later read the same content. They are saved as submissions/<n>/inputs/<sha256>, where
+ * <n> numbers the job's submissions.
  *
- * The batch script's references to these copies include the submission number <n>, because a later
- * submission may reuse the script.
+ * The batch script refers to a copy by both <n> and digest, because a later submission may reuse
+ * the script and must still find the original copies.
  */
 import { hash } from 'node:crypto';
 import { join } from 'node:path';

@@ -8,14 +8,15 @@
  * - inputs/: copies of the input lists and tables (stored-inputs.ts), and their items.
  * - environment: the submitting shell's variables (environment.ts).
  * - step/: the upstream jobs, if this is a pipeline step.
- * - unlisted/: exists if there was nothing to run, but the selected items differ from the last
- *   run's.
+ * - unlisted/: exists if `submit` found nothing to run, but its input options select different
+ *   items than the last run's.
  * - wants/: node counts and options requested by later `submit` commands.
- * - batch-jobs/: one ticket per batch job, which authorizes it to run (tickets.ts).
+ * - batch-jobs/: one ticket per batch job, a record that authorizes it to run (tickets.ts).
  * - starts/: marker files for each allocation (rules/replacement.ts), and a record of how it ended.
- * - views/: an empty directory for each view that the submission's masters founded.
+ * - views/: an empty directory for each view (list of members) with which one of the submission's
+ *   masters started a run.
  * - notified.<event>: exists once a master has run --notify for the event.
- * - closed/: exists once no more allocations may start.
+ * - closed/: exists once no more allocations may start. Until then, the submission is "open".
  * - exports/: exists if the work is done and the root master will write end.json after --export.
  * - end.json: how the work ended, or that it was stopped.
  * - queue.json: the batch system's last queue listing (queue.ts).
@@ -342,8 +343,8 @@ export class StoredSubmission implements Reconcilable {
   }
 
   /**
-   * Returns the most recent failure among each node's last allocation, or null. If `code` is given,
-   * only failures with that error code count.
+   * Considers the last allocation of each requested node, and returns the outcome of the one that
+   * failed most recently, or null. If `code` is given, only failures with that error code count.
    */
   async lastEndOfStart(code?: string): Promise<AllocationEnd | null> {
     const names = new Set(this.marks);

@@ -25,7 +25,10 @@ import type { OpenTicket, RecallPolicy, Tickets } from './rules/queue-plan.ts';
 type Mark = RecallPolicy | 'void' | 'followed' | `id.${string}`;
 
 const NAME = /^([1-9][0-9]{0,14})\.(.+)$/;
-/** Longer than the timeout for a submit request in any supported batch system. */
+/**
+ * A ticket that has no batch job id after this long is no longer being submitted. This exceeds the
+ * timeout for a submit request in every supported batch system.
+ */
 const SUBMITTING_MS = 150_000;
 
 const idIn = (marks: readonly string[]): string | null =>

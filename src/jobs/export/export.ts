@@ -44,7 +44,10 @@ const HAS_FAILED =
   'it failed, but files from its last successful attempt exist; move them away to export the failure';
 const TOO_LONG = 'the path of a file in {out} would be too long; use a shorter export path';
 
-/** The manifest stores this text, so its form must not change. */
+/**
+ * Identifies the attempt that produced a result. The manifest stores this text as `of`, so its
+ * format must not change.
+ */
 const attemptOf = ({ startedAt, attempts, status }: ItemResult): string =>
   `${status} ${startedAt} ${attempts}`;
 
@@ -68,8 +71,8 @@ export interface ExportSource extends ResultsDirs {
    */
   readonly listing: ResultListing;
   /**
-   * True if only current results are exported. Their names then need not differ from those of
-   * non-current results.
+   * True if only current results are exported. A current item then gets a directory without a
+   * disambiguating suffix, even if a non-current item has the same name.
    */
   readonly isCurrentOnly: boolean;
   /** Removes what earlier exports of this job wrote for items that are not current. */
@@ -132,7 +135,8 @@ export class Export {
     const { root } = this.tree;
     if (realpathSync(root).startsWith(`${realpathSync(this.source.output)}/.flockstep`))
       refuseUsage(`--export: ${root} belongs to the job itself`);
-    // Write the manifest first, or a second run after a failure would refuse the directory.
+    // Create the manifest before any other file. If this export fails partway, the next one would
+    // otherwise reject the directory as non-empty and lacking a manifest.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });
     await this.moveAsideOldResults();
     await forEachConcurrently(withProgress('exporting', chosen), this.tree.lanes, (result) =>
@@ -191,9 +195,10 @@ export class Export {
   }
 
   /**
-   * Only files newer than the manifest are checked for user edits, so rewriting the manifest could
-   * hide an edit. To prevent that, an entry whose files were not checked, or were found edited,
-   * keeps the old time in `uncheckedSinceMs`.
+   * Prepares an entry for the new manifest. An export looks for user edits only in files that are
+   * newer than the manifest, so rewriting the manifest could hide an edit from later exports. If
+   * the entry's files were not checked this time, or were found edited, the entry therefore keeps
+   * the previous cutoff time in `uncheckedSinceMs`.
    */
   private withCheckTime(entry: ManifestEntry): ManifestEntry {
     const { uncheckedSinceMs = this.exportedAtMs, ...rest } = entry;
@@ -217,9 +222,10 @@ export class Export {
   }
 
   /**
-   * Renames exported results from a different input directory whose names are needed for current
-   * results. They are not overwritten, because they may belong to a separate data set, and `gc` may
-   * have freed the stored originals.
+   * Frees the directory names that current results need. For example, after a job switches to
+   * another input directory, its new `a.txt` needs the export directory of the old `a.txt`, which
+   * is no longer current. The old export gets a "~" suffix instead of being overwritten, because it
+   * may be the only copy left after `gc`.
    */
   private async moveAsideOldResults(): Promise<void> {
     if (this.plainNames.size === 0) return;

@@ -110,8 +110,9 @@ export class ExportGuard {
   }
 
   /**
-   * `isRepair` means that an earlier export wrote the same content. An edited file is then left in
-   * place instead of being renamed.
+   * Writes a file, first renaming any user's file that is at its path. `isRepair` means that an
+   * earlier export already wrote this content there. In that case, a missing or truncated file is
+   * restored, but an edited file is left as it is.
    */
   put(path: string, content: Content, isRepair: boolean): Promise<void> {
     // Serialize writes to paths that differ only in case, because they are the same file on a

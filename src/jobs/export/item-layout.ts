@@ -40,8 +40,8 @@ export interface ItemPaths {
    */
   readonly pathsOf: (names: readonly string[]) => readonly string[];
   /**
-   * The targets of symbolic links, keyed by the path where each is stored, if the caller has
-   * already read them.
+   * The targets of symbolic links, if the caller has already read them. A result stores each link
+   * as a file that contains the target, and the key is that file's path.
    */
   readonly targets?: ReadonlyMap<string, Buffer> | undefined;
 }
@@ -82,8 +82,9 @@ const nameInOut = ({ epoch, item, token }: Result, link: string, target: string)
 };
 
 /**
- * Makes a relative target absolute if it points outside the staging area, as after
- * `ln -sr INPUT {out}`. The link would otherwise break in the export directory.
+ * Makes a link's relative target absolute if it points outside the staging area, where {out} was
+ * located while the command ran. Such a link, as created by `ln -sr INPUT {out}`, would otherwise
+ * break in the export directory.
  */
 const anchored = (output: string, record: Result, link: string, target: string): string => {
   if (target.startsWith('/')) return target;

@@ -36,8 +36,8 @@ export class ExportLosses {
   private readonly losses: Losses;
   private readonly records: ResultRecords;
   /**
-   * Whether any lost result belongs to a failed or non-current item, which the suggested command
-   * would not rerun.
+   * Whether any lost result belongs to a failed or non-current item. The final message then also
+   * explains how to skip such items.
    */
   private hasUnnamed = false;
   private hasCurrent = false;
@@ -78,8 +78,9 @@ export class ExportLosses {
   }
 
   /**
-   * Reads a record from the ledger, where small records are stored inline until a master publishes
-   * them. Null unless its files are stored.
+   * Reads a result's record from the ledger, which holds a copy of each small record until a master
+   * publishes it in `results/`. Null if there is no copy for this attempt, or if the files that it
+   * lists are not stored yet.
    */
   private async committedRecord({ item, status, startedAt }: ItemResult): Promise<Result | null> {
     const job = status === 'done' ? await this.job() : null;
@@ -137,8 +138,9 @@ export class ExportLosses {
 
   private async findProblem(content: StoredContent): Promise<ContentFault | null> {
     const path = join(this.source.output, content.path);
-    // Try a small file without calling stat first. Small files are never hard-linked, so stat is
-    // needed only if the read fails, to refresh a stale "not found" in this client's cache.
+    // Verify a small file directly, to save a stat call. The stat below decides whether a file will
+    // be hard-linked, which small files never are. If verification fails, fall through and retry,
+    // because the stat also clears a stale "not found" from this client's cache.
     const isSmall = (content.bytes ?? Infinity) <= SMALL_CONTENT_BYTES_MAX;
     if (isSmall && (await verifyStoredFile(path)) === null) return null;
     const status = await freshStatusAsync(path);
@@ -150,9 +152,9 @@ export class ExportLosses {
   }
 
   /**
-   * Returns the messages for the user. If a record was lost, also discards the job's index of
-   * stored files: the suggested rerun would trust that index instead of reading the records, and so
-   * miss the loss.
+   * Returns messages that list the lost results and explain how to recreate them. If a record was
+   * lost, also discards the job's index of stored files. Otherwise the next run would trust that
+   * index instead of reading the records, and would not notice the loss.
    */
   async conclude(written: 'exported' | 'printed' = 'exported'): Promise<string[]> {
     const { found } = this;

@@ -28,8 +28,8 @@ export interface ManifestEntry {
   /** The digest of each path; '' if it is not known. */
   readonly digests?: readonly string[];
   /**
-   * Set for a Python call if `paths` includes its pickled return value, or it has none. Older
-   * releases did not export return values.
+   * True for a Python call that was exported by a release that also exports pickled return values.
+   * A call whose entry lacks this flag is exported again.
    */
   readonly withPickles?: boolean;
   /** The directories of {out}. */

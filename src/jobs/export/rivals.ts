@@ -1,6 +1,7 @@
 /**
- * Finds the items whose export paths may collide with those of the exported items, and so affect
- * the paths chosen for them.
+ * Finds the items that compete for directory names in an export. Each item is exported to a
+ * directory named after its input, and colliding names get a suffix, so even an item that is not
+ * exported can affect another item's path.
  */
 import type { ItemResult } from '../reader/results/item-result.ts';
 import type { ListOptions } from '../reader/results/job-listing.ts';

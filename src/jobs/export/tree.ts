@@ -370,8 +370,9 @@ const makeUnlessPresent = (path: Buffer): void => {
 };
 
 /**
- * Only large files with the right attributes can be linked. Identical contents are stored once,
- * with the attributes of the first copy, and a hard link would share them.
+ * Whether a stored file is large enough to be hard-linked, and has the mode and modification time
+ * that the export needs. They may differ, because files with identical contents are stored once,
+ * with the attributes of the first, and a hard link cannot have its own.
  */
 const isLinkable = (status: BigIntStats, attributes?: Partial<Attributes>): boolean =>
   status.size > SMALL_CONTENT_BYTES_MAX &&

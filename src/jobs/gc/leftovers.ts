@@ -4,8 +4,8 @@
  * files can be removed once there is a later view, because each view has its own. The files of
  * attempts are handled in stages.ts.
  *
- * Message files and the lock proof's nonce files are removed only with the whole job, because a
- * starting run may use them immediately.
+ * Message files and nonce files (through which the lock proof passes random values) are removed
+ * only with the whole job, because a starting run may use them immediately.
  */
 import { listIncarnationFiles } from '../reader/liveness.ts';
 import { hasMasterExited } from '../../coordinator/members/rules/register.ts';
@@ -69,8 +69,9 @@ const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void 
   // Payload files hold the bodies of large messages. In storage formats 1 to 4, their names are
   // only a digest and do not identify the sender, so they are removed only when no master is alive.
   const isOld = (name: string): boolean => found.live.length === 0 && stemOf(name).length === 64;
-  // Keep these files while any member is alive, because it may still read a departed member's
-  // messages or exit status.
+  // Whether a master's call files and non-JSON payload files can no longer be needed. Even after
+  // that master has left, the other members may read its messages or exit status, so this requires
+  // that no member is alive.
   const isOver = (id: string): boolean =>
     found.live.length === 0 &&
     (former.has(id) || latest.members.some(({ incarnation }) => incarnation === id));
@@ -151,7 +152,10 @@ export const planReplacedIterations = (plan: CollectionPlan, epoch: string): voi
   }
 };
 
-/** `retirement` is the empty view that an earlier step of the plan creates for --retire, if any. */
+/**
+ * `gc --retire` ends a job by creating a final view with no members. `retirement` is that view if
+ * an earlier step of the plan creates it, and otherwise null.
+ */
 export const planLeftovers = (
   plan: CollectionPlan,
   found: Survey,

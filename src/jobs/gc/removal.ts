@@ -74,9 +74,9 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     throw inUse("a stored request is waiting for the next run: rerun the job's command first");
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
-  // A shard rejects masters from before the last view that wrote to it. If the ledger was created
-  // lazily, a shard may never have been written, and the request log supplies that view instead
-  // [P-321].
+  // Find the oldest view whose masters could still commit a result. Each shard rejects masters from
+  // views older than the last one that wrote to it. If the ledger was created lazily, a shard may
+  // never have been written, so use the view recorded in the request log for it [P-321].
   const log = found.ledger?.isDeferred === true ? found.requests : null;
   const ofUnwritten = log?.ledgerSince ?? log?.view ?? 0;
   const oldest = Math.min(latest, ...states.map(({ view }) => view || ofUnwritten));
@@ -130,8 +130,9 @@ export class Removal {
   /** Steps 2 to 5. Subtracts what it removes from each part's usage. */
   async perform(parts: readonly Removable[], end: LogEnd): Promise<void> {
     const { output, clock } = this.ports;
-    // These names are never reused, so they need no bin. They are removed first, because creating
-    // the bin and log entry needs disk space.
+    // History files and `.out` paths have names that no later run reuses, so they can be unlinked
+    // without the bin. They are removed first, because creating the bin and the log entry needs
+    // disk space.
     const needsNoFence = (path: string): boolean =>
       path.startsWith(outputLayout.history) || path.endsWith('.out');
     for (const part of parts)
@@ -172,8 +173,9 @@ export class Removal {
   }
 
   /**
-   * Step 4. The list is written in the bin and then renamed, so that a stalled `gc` cannot
-   * overwrite a newer list.
+   * Step 4: adds `lines` to the stored list of freed results. The new list is written in the bin
+   * and then renamed into place, so that a stalled `gc` whose bin is gone cannot overwrite a newer
+   * list.
    */
   private async record(lines: readonly string[]): Promise<void> {
     const { output } = this.ports;
@@ -221,8 +223,9 @@ export class Removal {
   }
 
   /**
-   * Empty directories also go through the bin, because a master creates each directory once and
-   * then assumes that it exists.
+   * Removes the directories that have become empty. They also go through the bin, so that a stalled
+   * `gc` cannot remove one during a new run: a master creates each directory once and then assumes
+   * that it exists.
    */
   private async removeEmptyDirectories(): Promise<void> {
     const { output } = this.ports;

@@ -26,8 +26,9 @@ export const stateIn = (states: readonly ShardState[], item: string): ItemState 
   shardWith(states, item)?.items.get(item);
 
 /**
- * Returns the Python executor calls that have a newer result. If a script was reverted to an
- * earlier version of its code, it reuses that version's last result, so that result is preserved.
+ * Returns the keys of Python executor calls that were later run again and have a newer result.
+ * There is one exception: if a script has gone back to an earlier version of its code and reused
+ * that version's results, each call's last result for that version is not returned.
  */
 const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => {
   const reused = new Set(job.directory.listFresh(layout.reusedVersions(job.view.epoch)));
@@ -61,8 +62,9 @@ const successorsIn = (listing: ResultListing): [item: string, successor: string]
 };
 
 /**
- * Returns a lookup of the upstream jobs that a selection has read. Items with the same name but
- * different upstream jobs are separate data, and do not replace each other.
+ * Returns a function that identifies the `--from` jobs of the run with a given selection number.
+ * Items with the same name but different upstream jobs are separate data, and do not replace each
+ * other.
  */
 const sourcesIn = ({ directory, view }: JobReader): ((selection: number) => Promise<string>) => {
   const known = new Map<number, string>();
@@ -88,8 +90,9 @@ export const replacedItems = async (
   if (states.every(({ earlier }) => earlier === 0)) return new Set();
   const selectionOf = (item: string): number => stateIn(states, item)?.selection ?? 0;
   const replaced = olderCalls(job, states);
-  // Skip this if the last run did not list all inputs, because an unlisted input may have reverted
-  // to its earlier content.
+  // Look for results of older versions of an input only if the last run listed all of its inputs.
+  // Otherwise an input that it did not reach may have reverted to its earlier content, and need the
+  // older result again.
   if (!(await lastSelection(job.directory, job.view.epoch)).isIncomplete) {
     const dirs = { output: output.root, dir: job.directory.root };
     const listing = await readListing({ ...dirs, lastLines: false, storedRowsMin: Infinity }, job);

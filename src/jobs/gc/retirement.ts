@@ -126,23 +126,24 @@ export const planFence = (
 };
 
 /**
- * Whether an epoch other than the current job's can never be used again. `names` lists its
- * directory, and `isFenced` means that this `gc` performs steps 1 and 2.
+ * Whether an epoch other than the current job's can never be used again. `names` lists the epoch's
+ * directory, `isRetired` means that it has a view with no members (step 2), and `isFenced` means
+ * that this `gc` is about to perform steps 1 and 2 for the current job.
  */
 const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean): boolean => {
   // Up to storage format 4, retirement started by moving the views into the epoch's directory, so
   // this is an interrupted retirement.
   if (names.includes(layout.views)) return true;
-  // If an epoch that was not retired has a ledger, a master created it while trying to start a new
-  // job. That master loses the race once step 2 takes the next view number.
+  // Another epoch can have a ledger without being retired if a master created it while trying to
+  // start a new job. That job can never start, because step 2 takes the view number that it needs.
   if (isFenced) return isRetired || names.includes('ledger');
   return isRetired && names.includes('job.json');
 };
 
 /**
- * Returns the epochs to move (`over`), and all epochs that will have no ledger afterwards
- * (`retired`). Other epochs are preserved even if no view refers to them, because a starting
- * master, or a request to a queued job, creates the epoch before its first view.
+ * Returns the epochs to move into `retired/` in step 3 (`over`), and all epochs that will have no
+ * ledger afterwards (`retired`). An epoch is not moved merely because no view refers to it: a
+ * starting master, or a request to a queued job, creates the epoch before its first view.
  */
 const classifyEpochs = (
   directory: SharedDirectory,

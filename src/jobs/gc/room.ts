@@ -6,7 +6,10 @@ import { CollectionBudget } from '../../host/fs/collect.ts';
 import { layout } from '../../base/records/layout.ts';
 import type { CollectionPorts } from './plan.ts';
 
-/** Derived files, which are optional for readers and which masters regenerate. */
+/**
+ * Caches and summaries that are computed from the job's other files. Readers work without them, and
+ * masters regenerate them.
+ */
 const DERIVED = /^(?:derived|overview\.[0-9]+\.json)$/;
 /** Files that no run needs, and that --retire would remove anyway. */
 const RETIRED = /^(?:logs|evidence|command-line\.json)$/;

@@ -145,9 +145,9 @@ export const planStages = (
     return owner === stageOwnerOf(epoch) || retiredOwners.has(owner);
   };
   const decide = (staged: string): StageDecision => {
-    // These files hold output that is waiting to be printed. A process may still be printing them
-    // after its master has exited, and nothing records when it finishes, so they are kept until the
-    // job is retired.
+    // The print directory holds output that is waiting to be printed. A process may still be
+    // printing it after its master has exited, and nothing records when it finishes, so these files
+    // are kept until the job is retired.
     if (dirname(staged) === PRINT_DIRECTORY) return isRetiring ? 'goes' : 'stays';
     // These are copies made for `--with`. If their master was only stalled, it detects their
     // removal and fails the attempts that used them.

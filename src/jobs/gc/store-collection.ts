@@ -42,8 +42,9 @@ interface StoreOptions {
 }
 
 /**
- * Records older than this are assumed to be visible on every client. The margin is wide, so that
- * clock skew cannot make a run that has just ended look this old.
+ * If the masters' last heartbeats are older than this, their results are assumed to be visible on
+ * every client. The margin is wide, so that clock skew cannot make a run that has just ended look
+ * this old.
  */
 const SURELY_VISIBLE_MS = 3_600_000;
 
@@ -156,8 +157,9 @@ export class StoreCollection {
 
   /**
    * Rejects an output directory that is shared with a job that has a different coordination
-   * directory. That job's runs would not see the request log entry that makes removal safe
-   * (removal.ts).
+   * directory. Before removing results, `gc` announces itself in this job's request log, so that a
+   * new run can stop it (removal.ts). Runs of the other job do not read that log, so they would be
+   * unprotected.
    */
   private checkAlone({ views, staged }: Survey, store: StoreSurvey): void {
     const { directory, output } = this.ports;
@@ -170,8 +172,8 @@ export class StoreCollection {
       throw inUse(
         `another job may be running in ${output.root}: if it has finished, remove ${output.hostPath(STAGE_DIRECTORY)}`,
       );
-    // Whether this job, or the last run in this output directory, has its coordination directory
-    // elsewhere. Such a run leaves a file in the output directory that points there.
+    // Whether `--dir` has placed a coordination directory outside this output directory: either
+    // this job's, or that of the last run here, which then left a file that points to it.
     const isLinked =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
@@ -200,8 +202,8 @@ export class StoreCollection {
       dir: directory.root,
       lastLines: false,
       storedRowsMin: Infinity,
-      // Exclude results for older versions of an input, because they could not be shown as outdated
-      // once the ledger is gone.
+      // If an input has changed, do not record its previous version's result as current. Once
+      // retirement has removed the ledger, nothing would show that this result is outdated.
       retained: false,
     };
     const bytes = retiredBytes(job.view.epoch, (await readListing(options, job)).rows());

@@ -1,8 +1,8 @@
 /**
- * Classifies the stored results by which `gc` option, if any, may remove them. Result records are
- * read first, because they determine which content files are needed: a file shared by several
- * results is removable only if all of them allow it. Unrecognized names are preserved, and results
- * count as replaced only if the ledger shows that they are.
+ * Classifies the stored results by which `gc` option, if any, may remove them. A result consists of
+ * a JSON record and the content files that it lists. Records are read first, because several
+ * results can share one content file, which is removable only if all of them allow it. Unrecognized
+ * names are preserved, and results count as replaced only if the ledger shows that they are.
  */
 import { lstatSync, type Stats } from 'node:fs';
 import { basename } from 'node:path';
@@ -40,7 +40,10 @@ export class Removable {
    * frees no space.
    */
   linkedBytes = 0;
-  /** Records precede contents, so that an interrupted removal leaves no record without its files. */
+  /**
+   * The files in removal order. Records come before content files, so that an interrupted removal
+   * leaves no record without its files.
+   */
   readonly entries: RemovableFile[] = [];
   /** The lines to add to the list of freed results (jobs/store/freed.ts). */
   readonly lines: string[] = [];

@@ -1,6 +1,6 @@
 /**
  * Determines whether a job may still produce results, and whether its ledger reflects its latest
- * inputs.
+ * inputs. A pipeline step uses this to decide whether to keep waiting for an upstream job.
  */
 import { allocationsOf } from '../batch/queue.ts';
 import { StoredSubmission } from '../batch/submission.ts';
@@ -28,15 +28,18 @@ export interface JobActivity {
 }
 
 /**
- * How long to cache the queue listing. This can be long, because the end of a job is usually
- * visible in its own files.
+ * How long to cache the batch system's queue listing. This can be long, because the end of a job is
+ * usually visible in its own files.
  */
 const QUEUE_AGE_MS = 30_000;
 
 export const isJobActive = ({ kind }: Pick<JobActivity, 'kind'>): boolean =>
   kind === 'running' || kind === 'queued' || kind === 'paused';
 
-/** Whether the submission has inputs that no master has begun to list. */
+/**
+ * Whether `flockstep submit` has given the job inputs that no master has started to list, so that
+ * the ledger does not reflect them yet.
+ */
 const isAhead = async (submission: StoredSubmission, job: JobReader | null): Promise<boolean> => {
   const { checked } = submission.record;
   if (checked === undefined || job === null) return false;

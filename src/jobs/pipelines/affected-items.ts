@@ -19,8 +19,9 @@ export interface ReplacedResults {
 }
 
 /**
- * Matches items by name. A step's item is named after its upstream item, followed by any values
- * that the step adds (product.ts).
+ * Matches this step's items to upstream items by name. If the step has its own `:::` or table, it
+ * appends those values to the upstream name (product.ts), so each prefix is tried: "a.txt 5"
+ * matches the upstream item "a.txt".
  */
 const byName =
   ({ items }: ReplacedResults, { multiplies }: StepRecord): WhyAffected =>
@@ -39,7 +40,8 @@ const byGroup = (
       reason,
     ]),
   );
-  // An item without the column may belong to any group.
+  // `reasons.get(undefined)` finds a replaced upstream item that lacks the --group-by column. Such
+  // an item may belong to any group, so it affects them all.
   return ({ parameters = [] }) =>
     reasons.get(columnValueIn(parameters, groupBy)) ?? reasons.get(undefined) ?? whyOtherItems;
 };

@@ -16,8 +16,9 @@ import { itemSourcesOf, readCurrentStep, type EarlierJob, type ResolvedStep } fr
 type Known = Pick<UpstreamRow, 'name' | 'origin' | 'parameters'>;
 
 /**
- * Returns up to `count` items of an upstream job. Returns none while that job is running or waiting
- * for its own upstream jobs, because its new run may have different columns.
+ * Returns up to `count` items of an upstream job: its done items if it has ended, or its submitted
+ * items if it is queued. Returns none if the items of its latest run are not known yet, because
+ * those of the previous run may have different columns.
  */
 const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<Known[]> => {
   const activity = await readActivity(directory);

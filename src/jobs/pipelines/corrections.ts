@@ -1,11 +1,12 @@
 /**
  * Avoids rerunning a step's item when its upstream item has changed only in columns that the step's
- * command does not use.
+ * command does not use, for example after a typo is corrected in a table's comment column.
  *
- * An item's content digest covers all of its values, so any changed value yields a new item. If a
- * done item's old values, combined with the current upstream outputs, reproduce its digest, then
- * only the values have changed. In that case the done item is selected instead of the new one, and
- * the new values are stored for readers of the job.
+ * An item is identified by a digest of its column values and its upstream outputs, so any changed
+ * value yields a new item. To recognize this case, the digest is recomputed from a done item's old
+ * values and the current upstream outputs. If it equals the done item's digest, only the values
+ * have changed. The done item is then selected instead of the new one, and the new values are
+ * stored so that `results` and downstream steps see them.
  */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import type { Parameters } from '../../base/records/items/item.ts';

@@ -88,7 +88,10 @@ export class CutStreams {
     return `${this.first} is cut${others} (${REMEDY_FOR_CUT})`;
   }
 
-  /** Returns the target for the link, or null if this host cannot detect reads. */
+  /**
+   * Registers a truncated stream, and returns the path of the placeholder that its `stdout` should
+   * link to. Null if this host cannot detect reads.
+   */
   add(label: string): string | null {
     this.first ||= label;
     this.count += 1;

@@ -1,12 +1,14 @@
 /**
- * Detects modification of an upstream job's large stored file, before and after a command receives
- * it as a hard link. The content is verified only if the file's size, timestamps or mode have
- * changed.
+ * Detects modification of an upstream job's stored files. A command receives large files as hard
+ * links, so writing to one would damage the upstream result. Each is therefore checked before and
+ * after the command. Reading a large file is slow, so its content is verified only if its size,
+ * timestamps or mode have changed.
  *
- * Creating or removing a link also updates the ctime. If only the ctime has changed, the file is
- * not read when other attempts' links explain the change, and is otherwise read only once. A write
- * is therefore missed only if the command restores the size, modification time and mode;
- * `verify --contents` finds such writes.
+ * A change in the ctime alone is weak evidence, because creating or removing a link also updates
+ * it. Such a change is ignored if other attempts have linked or unlinked the file meanwhile.
+ * Otherwise the content is verified, but only the first time this happens. A write is therefore
+ * missed only if the command restores the size, modification time and mode; `verify --contents`
+ * finds such writes.
  */
 import type { BigIntStats } from 'node:fs';
 import { changeBetween, freshStatusAsync } from '../../host/fs/file-stamp.ts';

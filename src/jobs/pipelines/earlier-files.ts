@@ -99,8 +99,9 @@ export const readLinkTargets = async (
 };
 
 /**
- * Whether all of the record's stored files exist. `records.isPublished` checks the same but blocks,
- * so it is called only to confirm that a file is missing.
+ * Whether all of the record's stored files exist. The asynchronous check may use stale cache
+ * entries, so a missing file is confirmed with `records.isPublished`, which is otherwise avoided
+ * because it blocks the event loop.
  */
 export const hasStoredFiles = async (
   records: ResultRecords,

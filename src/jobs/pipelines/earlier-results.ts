@@ -53,7 +53,10 @@ export interface UpstreamRow extends Named {
    * result record.
    */
   readonly token: number;
-  /** Distinguishes items that have the same name. */
+  /**
+   * Identifies the input that the item came from. Versions of one input share an origin, whereas
+   * different inputs with the same name do not.
+   */
   readonly origin: string;
   readonly watchedNs: string;
   readonly isFailed: boolean;
@@ -85,8 +88,9 @@ export const upstreamRowOf = (ended: EndedItem): UpstreamRow => {
     item,
     token: state.record === '' ? 0 : token,
     name: name ?? item,
-    // Items created from commands' output files have no item number and may share a name, so their
-    // key is used instead.
+    // Without a stored origin, fall back to the name. Items that were created from a command's
+    // output files, as with --feedback, may share a name, so they use their key instead. They are
+    // recognized by having no item number.
     origin: origin ?? (name === null || numberIn(parameters) === Infinity ? item : name),
     parameters,
     watchedNs: state.watchedNs ?? ending?.result.watchedNs ?? '0',
@@ -151,7 +155,9 @@ export class EarlierResults {
     });
   }
 
-  /** Throws E_EARLIER_GONE. */
+  /**
+   * Reads the upstream job's new results. Throws E_EARLIER_GONE if the job was removed or replaced.
+   */
   async poll(signal?: AbortSignal): Promise<void> {
     const { name, directory } = this.job;
     try {
@@ -193,8 +199,9 @@ export class EarlierResults {
   }
 
   /**
-   * Reads the updated column values (corrections.ts). Call this after reading the ledger, because a
-   * job stores the values before it selects their items.
+   * Reads the column values that were corrected without rerunning their items (corrections.ts). A
+   * job stores these values before it selects their items, so calling this after reading the ledger
+   * ensures that none are missed.
    */
   private async readCorrected(epoch: string): Promise<void> {
     const position = JSON.stringify(this.follower.position);
@@ -274,8 +281,8 @@ export class EarlierResults {
     if (row.token === 0) return outputDigest(null, output);
     const isDone = this.isDone(row);
     const [published] = await this.records.readFinished([row]);
-    // A running job is about to publish the record, so searching other locations for it is not
-    // worthwhile.
+    // If the record is not in its usual location, search the others. Skip the search while a
+    // running job is still committing the item, because the record is about to be published.
     const record = published ?? (isRunning && !isDone ? null : this.records.ofAttempt(row));
     if (record === null || !(isDone || (await hasStoredFiles(this.records, record, output))))
       return null;
@@ -351,7 +358,10 @@ export class EarlierResults {
     return `${index.list().parts.length > 0 ? verify : ''}--rerun changed in that step recreates them`;
   }
 
-  /** Call this after the last poll. Throws E_EARLIER_GONE. */
+  /**
+   * Summarizes what was read from the upstream job, its problems, and its items without a result.
+   * Call this after the last poll. Throws E_EARLIER_GONE.
+   */
   async conclude({ mayWrite }: { readonly mayWrite: boolean }): Promise<Conclusion> {
     const { name, directory } = this.job;
     const { activity } = this;

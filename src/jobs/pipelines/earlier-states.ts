@@ -53,7 +53,11 @@ export const changedShared = async (directory: RealDirectory): Promise<string[]>
   return reasons;
 };
 
-/** Guesses where the job was run: the directory that the user's path to the job is relative to. */
+/**
+ * Guesses the job's working directory by removing its name, as the user typed it, from the end of
+ * its output path. For example, a job named `out/align` at /work/out/align is assumed to have run
+ * in /work. Falls back to the current directory.
+ */
 const workingDirectoryOf = ({ name, directory }: NamedJob): string => {
   const suffix = `/${normalize(name).replace(/\/$/, '')}`;
   const { output } = locateJob(directory.root);

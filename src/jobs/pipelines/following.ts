@@ -26,8 +26,8 @@ export interface ScanContext {
 }
 
 /**
- * Yields after each poll. Each job's `news` then holds that poll's new results, and is cleared when
- * the generator resumes.
+ * Yields after each poll. Each job's `news` set then identifies the items with new results, and is
+ * cleared when the generator resumes.
  */
 export async function* followUpstreamJobs(
   earlier: readonly EarlierResults[],

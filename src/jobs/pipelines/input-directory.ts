@@ -59,8 +59,10 @@ class LostInput extends Refusal {
 }
 
 /**
- * `findCutRead` checks whether a command has read truncated output. Unlike `findDamage`, it leaves
- * the directory usable by further commands.
+ * The input directory, or the reason why the item cannot run (`refusal`). Two checks can be run
+ * after a command. `findCutRead` detects whether it read an upstream stdout that --max-output had
+ * truncated, and may be called repeatedly. `findDamage` also detects modified upstream files, but
+ * cleans up, so the directory must not be used afterwards.
  */
 type CreatedDirectory =
   | (Exclude<LaidOut, { refusal: string }> & { readonly findCutRead: () => string | null })
@@ -83,8 +85,9 @@ export const awaitVisible = async <T>(
 };
 
 /**
- * Tries the usual locations asynchronously. The final search is synchronous, and also finds a
- * record that has moved or that this client has cached as absent.
+ * Finds an attempt's result record. The usual locations are tried asynchronously first. The final
+ * search is synchronous, and also finds a record that has moved or that this client has cached as
+ * absent.
  */
 const findRecord = async (
   records: ResultRecords,
@@ -181,8 +184,9 @@ export class InputDirectories {
   }
 
   /**
-   * Builds the failure message. Also marks all of the item's upstream results that `gc` has freed
-   * as needed, so that one rerun of each upstream job regenerates them all.
+   * Builds the failure message. If the item needs upstream results whose files `gc` has freed, also
+   * asks their jobs to regenerate all of them, not only the first one found, so that one rerun of
+   * each upstream job is enough.
    */
   private async explain(refusal: Refusal, from: References): Promise<string> {
     if (!(refusal instanceof LostInput)) return refusal.message;

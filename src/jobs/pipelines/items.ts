@@ -1,5 +1,7 @@
 /**
- * Builds a step's items from upstream results: one per item name or, when gathering, one per group.
+ * Builds a step's items from upstream results. Normally, each upstream item name yields one item. A
+ * step that gathers results instead has one item per --group-by group, or a single item for all
+ * results.
  */
 import { createHash, hash } from 'node:crypto';
 import { basename } from 'node:path';
@@ -36,8 +38,9 @@ export type StepItem = FoundInput &
   Named & {
     readonly origin: string;
     /**
-     * Computes the content digest that the item would have with these values. Absent if it inherits
-     * no columns.
+     * Computes the `id` that the item would have with other column values, so that corrections.ts
+     * can recognize an item that has changed only in its values. Absent if the item inherits no
+     * columns from upstream.
      */
     readonly idWith?: (values: Parameters) => string;
   };
@@ -121,7 +124,8 @@ export const groupValueOf = ({ name, parameters }: Named, column: string): strin
 
 /**
  * Groups the matches by `column`, sorted by value. Without a column, there is exactly one group,
- * even if it is empty. Each value in `lacking` also gets a group.
+ * even if it is empty. `lacking` holds the column values of upstream items that have no result;
+ * each also gets a group, which may be empty.
  */
 export const groupResults = <M extends NamedMatch>(
   matches: M[],

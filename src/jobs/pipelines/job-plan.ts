@@ -50,8 +50,8 @@ export interface JobPlan extends ComparedJob {
   /** The values that items will inherit from the latest runs of the earlier steps. */
   readonly values: ReadonlyMap<string, Parameters>;
   /**
-   * True if the step has not read the latest upstream runs, but already has a result for everything
-   * that they changed.
+   * True if an upstream step has run again since this step last read it, but this step already has
+   * an up-to-date result for every new or changed input, so that no command needs to run.
    */
   readonly hasAllResults: boolean;
 }
@@ -148,7 +148,9 @@ const replacedIn = async (plan: JobPlan): Promise<ReplacedResults> => {
     const found = planItem(item, state, facts);
     const isCurrent =
       found.state !== 'outdated' && found.state !== 'edited' && found.state !== 'lost';
-    // An input that has reverted to an older version needs no rerun, but its result still changes.
+    // If an input has reverted to an older version, the next run reuses that version's stored
+    // result. The item then counts as up to date, but downstream steps still receive a different
+    // result, so report the change of input.
     const reasons = isCurrent ? (facts.inputs.get(item)?.reasons ?? []) : found.reasons;
     if (reasons.length === 0) return;
     const inherited = reasons.find(({ kind }) => kind === 'earlier-step')?.text;

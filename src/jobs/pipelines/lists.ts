@@ -1,6 +1,7 @@
 /**
- * Stores lists that are too long to fit in a step's record. Each is a JSON Lines file in the job's
- * inputs directory, named by its digest.
+ * Stores the long lists of a pipeline step, such as the members of a --group-by group or the files
+ * of a `--with` directory. Each is a JSON Lines file in the job's inputs directory, named by its
+ * digest, so other records need to hold only that digest.
  */
 import { dirname } from 'node:path';
 import type { RealDirectory } from '../../host/fs/directory.ts';

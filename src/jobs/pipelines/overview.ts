@@ -18,8 +18,9 @@ type From = NonNullable<Status['from']>;
 export const QUICK_PLAN = { itemsMax: 10_000, inputBytesMax: 256 * 2 ** 20 };
 
 /**
- * Returns the reasons why the step is incomplete. An upstream run that this step has not read yet
- * is ignored if reading it would leave nothing to run.
+ * Returns the reasons why the step is incomplete. Normally, one reason is that an upstream job has
+ * run again since this step read it. For a small, finished step, nothing is reported if it already
+ * has results for all of that run's changes.
  */
 export const problemsOfResults = async (directory: RealDirectory): Promise<Problem[]> => {
   const problems = await readUpstreamProblems(directory);

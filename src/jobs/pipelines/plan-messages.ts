@@ -48,7 +48,10 @@ const UNREAD_INPUTS = plain(
 export const messageLines = ({ text, remedies }: PlanMessage): string =>
   [text, ...remedies].map(printable).join('\n  ');
 
-/** Whether the next run will select a stored result in place of a current one. */
+/**
+ * Whether some input has reverted to an older version whose stored result is still up to date, so
+ * that the next run will reuse that result.
+ */
 export const reusesResults = (plan: JobPlan): boolean =>
   [...plan.facts.inputs].some(
     ([item, { returnsTo }]) =>

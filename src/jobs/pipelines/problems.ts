@@ -1,7 +1,8 @@
 /**
- * Finds the reasons why a step is incomplete even though all of its own items have finished. A step
- * records the problems that it found in its upstream jobs, and that record is valid only until
- * their items change.
+ * Finds the reasons why a step is incomplete even though all of its own items have finished, such
+ * as failed items in an upstream job. Each run of a step stores the problems that it found
+ * upstream. If an upstream job's items have changed since then, the step is instead reported as not
+ * having read that job's latest run.
  */
 import { hash } from 'node:crypto';
 import type { RealDirectory } from '../../host/fs/directory.ts';

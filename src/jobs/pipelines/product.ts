@@ -81,8 +81,9 @@ export class Product {
   }
 
   /**
-   * The items that a missing result would have produced. A result without values is not expanded,
-   * because it may be missing from a step further upstream, in which case its columns are unknown.
+   * Returns the items that an upstream item would have expanded to if it had a result. If it has no
+   * column values, it is returned unexpanded: it may stand for a failure further upstream, in which
+   * case its columns are unknown.
    */
   missingOf({ name, parameters }: Named): Named[] {
     const base = { name, parameters, origin: name, id: '', bytes: 0 };

@@ -15,7 +15,10 @@ import { StepScan, type Findings, type ItemSources } from './step-inputs.ts';
 import { jobsOf, recordOf } from './step.ts';
 
 interface Sources extends ItemSources {
-  /** Resolves to the versions of the `--with` inputs, or to null if the scan was aborted. */
+  /**
+   * Resolves to the fingerprints that identify the current content of the `--with` inputs, or to
+   * null if the scan was aborted.
+   */
   readonly versions: () => Promise<SharedVersions | null>;
   readonly onProblems: (problems: readonly Problem[]) => void;
   readonly own: () => AsyncIterable<ScanEntry>;

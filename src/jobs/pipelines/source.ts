@@ -76,8 +76,8 @@ const NOTHING_SHARED: LaidOut = { findDamage: () => Promise.resolve(null) };
 type Scan = (share: ScanShare) => AsyncIterable<ScanEntry>;
 
 /**
- * State that lasts as long as the process. The directories are the step's own, and need not exist
- * yet.
+ * The step's settings and caches, which last as long as the process. The inherited `directory` and
+ * `output` are this step's coordination and output directories, which need not exist yet.
  */
 interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectories {
   readonly source: StepCommand;
@@ -161,8 +161,9 @@ class StepInJob implements EnteredStep {
   }
 
   /**
-   * Adds the `--with` version tag to the input's key. Reads the stored versions if necessary,
-   * because an input may change before this master's own scan has determined them.
+   * Adds a digest of the `--with` inputs' versions (the tag) to the input's key, so that changing
+   * one of them yields new items. This may be called before this master's scan has determined the
+   * versions, in which case it reads those that another master has stored.
    */
   async withKey(input: FoundInput): Promise<FoundInput> {
     if (!this.shares) return input;

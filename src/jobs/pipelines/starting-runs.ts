@@ -1,7 +1,8 @@
 /**
  * Waits for upstream runs that are still starting. If a script starts all steps at once with `&`, a
- * step could read an upstream job before that job's new run has written anything. Such a run is
- * visible only through its marker on this host (host/process/start-marks.ts).
+ * step could read an upstream job before that job's new run has written anything, and so use stale
+ * results. To detect this, each run leaves a marker on its host as soon as it starts
+ * (host/process/start-marks.ts).
  */
 import { realpathSync } from 'node:fs';
 import { resolve } from 'node:path';
@@ -43,8 +44,8 @@ const awaitStart = async (run: MarkedRun): Promise<void> => {
 };
 
 /**
- * Waits for the runs of these jobs and their upstream jobs that started before this process, until
- * each is visible in its job or has exited.
+ * Waits for runs on this host that started before this process and belong to `jobs` or their
+ * upstream jobs. The wait ends when each run has exited or its job appears as active.
  */
 export const awaitStartingRuns = async (
   jobs: readonly string[],

@@ -137,7 +137,10 @@ export class StepScan {
       yield { kind: 'input', input };
   }
 
-  /** Null unless each job has exactly one result with this key. */
+  /**
+   * Returns the match for an item's name or origin: the corresponding result from each upstream
+   * job. Null unless each job has exactly one.
+   */
   private matchOf(key: string): MatchedResults | null {
     const found = this.earlier.map((each) => each.rowsOf(key));
     const isWhole = found.every((rows) => rows.length === 1 && rows[0]?.output !== null);

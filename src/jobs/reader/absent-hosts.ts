@@ -49,7 +49,8 @@ const lostIn = (views: readonly DatedView[]): AbsentHost[] => {
     for (const { incarnation, host, pid } of views[index - 1]?.view.members ?? [])
       if (view.cause.evicted.includes(incarnation))
         lost.push({ host, pid, cause: 'lost', agoMs, said: '' });
-    // A joiner cancels out one lost master on the same host, preferably one with the same pid.
+    // When a master joins, assume that it replaces one lost master on the same host, preferably one
+    // with the same pid, and remove that master from the list.
     for (const { host, pid } of joinersOf(view)) {
       const own = lost.findIndex((each) => each.host === host && each.pid === pid);
       const replaced = own >= 0 ? own : lost.findIndex((each) => each.host === host);

@@ -110,7 +110,11 @@ export interface Audit {
 
 const isOwnName = (name: string): boolean => !name.startsWith('.');
 
-/** The audit reads synchronously. Before each batch of files, it yields a function that prefetches them. */
+/**
+ * A generator that lets the same synchronous audit code run with or without prefetching. Before
+ * reading each batch of files, it yields a function that prefetches them, which the caller may
+ * await or ignore.
+ */
 type Steps<T> = Generator<() => Promise<void>, T>;
 
 /** Throws E_DIRECTORY if there is nothing to audit. Errors of the file system pass through. */
@@ -249,7 +253,11 @@ type Shards = readonly ShardState[];
 const mayShowLastResult = ({ phase, retains }: ItemState): boolean =>
   retains === true || phase === 'pending' || phase === 'leased' || phase === 'committing';
 
-/** The ledger state that a published result with this token must match. */
+/**
+ * Returns the ledger state to compare a published result with. This is normally the item's current
+ * state. If the item is being rerun and `token` is that of its previous result, it is the state
+ * saved for that result.
+ */
 const stateFor = (states: Shards, item: string, token?: number): ItemState | undefined => {
   const items = states[shardOf(item, states.length)]?.items;
   const state = items?.get(item);
@@ -345,8 +353,9 @@ function* auditedShard(
     hostPath: (path) => directory.hostPath(path),
   };
   const named = new Set(audited.findings.map(({ path }) => path));
-  // The audit above starts at a snapshot, but `results` also reads older completion records
-  // (`endings`), so check those too.
+  // The audit above skips the transactions before the snapshot from which it started.
+  // `flockstep results` still reads the summaries of the attempts that finished in that period
+  // (completion records, stored as `endings`), so check those too.
   const older = findDamagedCompletions(prefetched, { epoch, shard }).filter(
     ({ path }) => !named.has(path),
   );
@@ -447,7 +456,8 @@ function* auditResults(
     freed.files.has(attemptKey(attempt)) || isReplaced(attempt);
   const known = { epoch, states, retired, output, exists, pickles, isFreed };
   for (const [item, { result, bytes, path }] of latestInTables(output, epoch)) {
-    // This row is from an earlier attempt; the item has since ended without a result.
+    // Results may be stored as lines of a shared table file, which retains superseded lines. Skip a
+    // result if the ledger shows that the item has had a later attempt.
     if (result.token < (stateFor(states, item, result.token)?.grants ?? 0)) continue;
     visible.add(item);
     for (const text of checkResult(result, bytes, { ...known, item }))

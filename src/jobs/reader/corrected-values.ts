@@ -1,7 +1,8 @@
 /**
- * Stores updated column values for done items that a step reused because only unused columns
- * changed (jobs/pipelines/corrections.ts). The ledger still has the values with which their
- * commands ran.
+ * Stores corrected column values. If an upstream item changes only in columns that a step's command
+ * does not use, the step keeps its result instead of rerunning the item
+ * (jobs/pipelines/corrections.ts). The ledger still has the values with which the command ran, so
+ * the new ones are stored here.
  *
  * Files are named `<number>.<SHA-256 of the content>`. Within a selection, the file with the
  * highest number is current.

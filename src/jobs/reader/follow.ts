@@ -34,7 +34,9 @@ import { openJob, type JobReader } from './open.ts';
 import { readState, stateFromOverview, type JobState } from './state.ts';
 import { notesOf } from './why/logs.ts';
 
-/** How long an overview may be overdue before the follower starts searching. */
+/**
+ * How long an overview may be overdue before the follower switches from `live` to `searching` mode.
+ */
 const OVERDUE_MS = 5_000;
 const POLL_MS = { live: 1_000, searching: 2_000, ended: 3_000 };
 /** Time without a new overview after which the full state is read. It doubles with each read. */
@@ -143,7 +145,8 @@ export class JobFollower {
   private accept(read: SeenOverview | null): void {
     const { sequence = 0, beatMs = 0 } = this.overview?.overview ?? {};
     if (read !== null && read.overview.sequence !== sequence) {
-      // The first overview may be old. Later ones are read soon after they are written.
+      // The first overview that is read may be old, so use its file's age. Later ones are read soon
+      // after they are written, so their age is taken to be zero.
       const ageMs = this.overview === null ? Math.max(0, read.ageMs ?? 0) : 0;
       this.overviewAtMs = performance.now() - ageMs;
       this.overview = read;

@@ -21,8 +21,9 @@ const FIRST_TRANSACTIONS = 64;
 const GROWTH = 4;
 
 /**
- * Counts the failures to search for. Cancelled items are excluded: they have no completion record,
- * so searching for one would read the whole log.
+ * Counts the failures to search for, so that the search can stop once it has found them all.
+ * Cancelled items are excluded: the ledger records no attempt outcome for them, so searching for
+ * one would read the whole shard.
  */
 const countExpected = ({ items, selection }: ShardState): number => {
   const rows = items.packed.where(

@@ -3,8 +3,9 @@
  * comes from its overview, a summary file that it writes periodically. Otherwise each master's
  * register (the state file that carries its heartbeat) is watched for changes.
  *
- * Not guaranteed: that a master which is not `alive` is dead; `MemberWatch` decides that. Also,
- * when heartbeats are seconds apart a recent overview is trusted, so a killed master appears alive
+ * The answer can be wrong in either direction. A master that is not reported as `alive` may only be
+ * slow, so code that must be sure uses `MemberWatch`. Conversely, if heartbeats are seconds apart,
+ * a recent overview is trusted without waiting for the next one, so a killed master appears alive
  * for one more interval.
  */
 import type { Clock } from '../../base/ports/clock.ts';
@@ -98,8 +99,9 @@ export interface ViewLiveness {
 type Member = View['members'][number];
 
 /**
- * `beatMs` is only the root master's heartbeat interval. Other members may use longer ones, so the
- * threshold is generous.
+ * Whether the root master has recently seen a heartbeat from this member. The threshold is
+ * generous, because `beatMs` is only the root master's heartbeat interval and other members may use
+ * longer ones.
  */
 export const isRecentlySeen = ({ members, beatMs }: Overview, rank: number): boolean =>
   (members[rank]?.silentMs ?? Infinity) <= Math.max(BUSY_MS, SILENT_BEATS * beatMs);
@@ -113,7 +115,9 @@ export const livenessFromOverview = ({ overview, ageMs }: SeenOverview): MemberL
   }));
 
 /**
- * True if heartbeats are seconds apart and, by the file's age, the next overview is not due yet.
+ * Whether the overview's age alone is accepted as evidence that the root master is alive. This
+ * requires that the next overview is not overdue, and that heartbeats are too far apart to wait for
+ * one.
  */
 export const isRecent = ({ overview, ageMs }: SeenOverview): boolean =>
   overview.beatMs > FREQUENT_BEAT_MS &&

@@ -105,7 +105,8 @@ const locateFromOutput = (output: string, dir: string): JobDirs => {
   if (dir === join(output, WITHIN_OUTPUT)) return dirs;
   const original = outputOf(dir);
   if (original === null || original === output || isSame(original, output)) return dirs;
-  // Distinguish a copy from a move: only after a copy does the original path still lead to `dir`.
+  // `dir` points back to a different output directory, so `output` was either copied or moved from
+  // there. It is a copy if that directory still exists and still points to `dir`.
   return isSame(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
 };
 
@@ -141,8 +142,8 @@ const DIRECTORIES_SEARCHED = 100;
 const JOBS_NAMED = 3;
 
 /**
- * Lists a few jobs in the working directory as examples, because the commands that flockstep
- * suggests often omit the directory.
+ * Names a few jobs in subdirectories of the working directory, for the "no job found" error. Users
+ * often get that error after pasting a suggested command that omits the job's directory.
  */
 const examplesText = (): string =>
   unlessFailing(() => {
@@ -247,8 +248,9 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
     );
   const owner = coordinationOf(output);
   if (!isDirNamed || isSame(owner, dir)) return dirs;
-  // A shared epoch means that `dir` is a copy. Separate jobs that share an output directory have
-  // different epochs.
+  // The output directory points to another coordination directory, `owner`. If the two have an
+  // epoch in common, `dir` is a copy of it. Otherwise they are separate jobs that share an output
+  // directory.
   const epochs = epochsIn(owner);
   return epochsIn(dir).some((epoch) => epochs.includes(epoch)) ? { ...dirs, output: null } : dirs;
 };

@@ -1,6 +1,7 @@
 /**
- * Reads the candidate rows that `findResults` needs to resolve a list of item queries, while
- * decoding as little of the ledger as possible.
+ * Finds the items that a user's queries, such as the names or ID prefixes given to `cancel`, could
+ * refer to. It decodes as little of the ledger as possible, and returns candidate rows from which
+ * `findResults` makes the final choice.
  */
 import { basename } from 'node:path';
 import { fetchFinishedItems } from '../../runner/ledger/finished-items.ts';
@@ -44,8 +45,8 @@ class Search {
 
   /**
    * Handles the queries that are the exact name of an unfinished or failed item: adds all items
-   * with those names, and returns the names. `hasFiles` means that the job has input files, which
-   * are identified by path and so may share a name.
+   * with those names, and returns the names. `hasFiles` means that the job's inputs are files, so
+   * that several items may have the same name.
    */
   async addNamed(queries: readonly string[], hasFiles: boolean): Promise<ReadonlySet<string>> {
     const wanted = new Set<unknown>(queries);

@@ -1,6 +1,6 @@
 /**
  * Opens the job in a coordination directory for reading, without joining it. Every command that
- * displays a job reads it through `JobReader`; only the audit has its own reader.
+ * displays a job reads it through `JobReader`; only `verify` has its own reader (audit.ts).
  *
  * Reading takes no lock, and writes nothing except a temporary file for measuring clock skew
  * (file-clock.ts). The job may be running, so the data is not a consistent snapshot and may be
@@ -68,7 +68,10 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
   readonly outages?: OutagePort;
 }
 
-/** Called before each part is read, so that a caller can name the step that hangs. */
+/**
+ * Called with a description, such as "reading the ledger in …", before each slow read, so that the
+ * caller can report which one is hanging.
+ */
 export type OnStep = (description: string) => void;
 
 const isStopped = ({ host, pid }: Member): boolean =>
@@ -261,7 +264,10 @@ const opened = (dir: string | RealDirectory): RealDirectory =>
 export const findJob = async (dir: string | RealDirectory): Promise<JobReader | null> =>
   findJobOver(portsOf(opened(dir)));
 
-/** Throws E_DIRECTORY unless the job found in `dir` has a ledger. The message names what was `wanted`. */
+/**
+ * Returns `job`, or throws E_DIRECTORY if it is null or has no ledger. `wanted` completes the
+ * message, as in "DIR holds no job, so no status".
+ */
 export const requireJob = (job: JobReader | null, dir: string, wanted: string): JobReader => {
   if (job?.hasLedger() === true) return job;
   const purge = detectPurgeOnce(dir);

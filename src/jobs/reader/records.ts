@@ -1,4 +1,7 @@
-/** Reads a job's past views, proofs, aborts and commands for the HTML report. */
+/**
+ * Reads a job's history for the HTML report: its views, lock proofs, aborts (failures that stopped
+ * all masters), file server outages and commands.
+ */
 import { statSync } from 'node:fs';
 import { unlessFailing, unlessExpectedFailure } from '../../base/errors/expected-failures.ts';
 import type { RealDirectory } from '../../host/fs/directory.ts';

@@ -178,8 +178,9 @@ const withIteration = (job: JobReader, state: JobState): JobState => {
 };
 
 /**
- * A group may have no items, or work besides its items, so the ledger alone cannot show that it is
- * done.
+ * Adds the states that a group's programs have published, and uses them to detect an interrupted
+ * group. The ledger alone cannot show that a group is done, because it may have no items, or other
+ * work besides them.
  */
 const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const { phase, masters, items } = state;
@@ -187,8 +188,9 @@ const withMemberStates = (job: JobReader, state: JobState): JobState => {
   const memberStates = new MemberStateReader().read(job, phase === 'running' ? 'view' : 'all');
   if (memberStates === null) return state;
   if (phase === 'running') return { ...state, memberStates };
-  // A group with items counts as interrupted only if every member was killed: a program that loops
-  // over items need not finish cleanly, and survivors take over a lost member's items.
+  // Leftover member states mean that some program did not finish cleanly. Without items, that makes
+  // the group interrupted. With items, it does so only if every member was killed: survivors take
+  // over a lost member's items, and a program that only loops over items need not finish cleanly.
   const wasKilled = ({ incarnation, lifecycle }: ObservedMaster): boolean =>
     memberStates.has(incarnation) && lifecycle !== 'left';
   const isInterrupted = items.items === 0 || masters.every(wasKilled);

@@ -52,8 +52,8 @@ const storedAgo = (storedRound: number, at: number): { storedSecondsAgo?: number
   storedRound === 0 ? {} : { storedSecondsAgo: seconds(Date.now() - at) };
 
 /**
- * While the computation runs, its progress comes from rank 0's published state, which is more
- * recent than the stored records.
+ * Returns the progress of `iterate`. While the computation runs, this comes from the state that
+ * rank 0 publishes, which is more recent than the stored rounds.
  */
 const iterationOf = ({
   phase,

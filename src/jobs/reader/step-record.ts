@@ -40,8 +40,9 @@ export const readStepIn = async (
 };
 
 /**
- * Stores a step record. A record without `end` can only be number 1, so that a master that starts
- * late cannot supersede a record that has `end`.
+ * Stores a step record. A record with `end` takes the next free number. A record without `end` is
+ * stored as number 1, or dropped if that number is taken, so that a master that starts late cannot
+ * supersede a record that has `end`.
  */
 export const storeStep = async (
   directory: RealDirectory,

@@ -33,7 +33,10 @@ export const readHint = <T extends { digest: string }>(
 const readIn = (directory: RealDirectory, parent: string): CommandLine | null =>
   readHint(directory, layout.commandLine(parent), COMMAND_LINE);
 
-/** `submission` is the number of the job's last `submit`, or 0 if there was none. */
+/**
+ * Returns the command line of the job's latest `run` or `submit`, whichever came last. `submission`
+ * is the number of the job's last `submit`, or 0 if there was none.
+ */
 export const readStoredLine = (
   directory: RealDirectory,
   epoch: string | null,

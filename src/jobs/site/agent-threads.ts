@@ -39,8 +39,9 @@ export const agentThreads = ({ isLocal, localSize, size, limit }: AgentSite): nu
   const onServer = Math.max(THREADS_FOR_SYNCS, threadsAmong(localSize ?? 1));
   const wanted = isLocal ? THREADS_FOR_SYNCS : onServer;
   if (limit === null) return wanted;
-  // Members that start together cannot see each other's threads yet, so each takes only its share
-  // of a quarter of the host's thread limit.
+  // Together, the members' pools may use a quarter of the limit on threads. Each takes an equal
+  // share instead of relying on the free count, because members that start together would all see
+  // the same free capacity.
   const share = limit.max / 4 / (localSize ?? (size > 1 ? size : MEMBERS_ASSUMED));
   // Reserve half of the limit for members that may join later.
   const spare = limit.free - limit.max / 2;

@@ -15,7 +15,10 @@ import { LAUNCHERS, type Launched } from './launcher.ts';
 
 const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
 
-/** The affinity of the launcher's process on this host: the nearest ancestor that has no rank. */
+/**
+ * Returns the CPUs that the launcher's own process on this host may use. That process is the
+ * nearest ancestor without the launcher's rank variable in its environment.
+ */
 const launcherAffinity = (launched: Launched): readonly number[] => {
   if (launched.kind !== 'task' || launched.placement.localSize === null) return [];
   const rank = LAUNCHERS.find(({ name }) => name === launched.placement.launcher)?.rank;
@@ -37,7 +40,10 @@ export const boundCpus = (launched: Launched): number => {
     : Math.max(own, Math.min(own * masters, launcherAffinity(launched).length));
 };
 
-/** Returns a warning if a binding remains that leaves CPUs unused, and otherwise null. */
+/**
+ * Undoes Open MPI's default binding where possible. Returns a warning if a binding remains that
+ * leaves CPUs unused, and otherwise null.
+ */
 export const undoDefaultBinding = (environment: Environment, launched: Launched): string | null => {
   if (launched.kind !== 'task' || launched.placement.launcher !== 'Open MPI') return null;
   const isVersion4 = environment['OMPI_MCA_orte_bound_at_launch'] !== undefined;

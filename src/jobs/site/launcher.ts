@@ -1,5 +1,7 @@
 /**
- * Reads this process's rank and the number of tasks from a launcher's environment variables.
+ * Reads this process's rank and the number of tasks from a launcher's environment variables. It
+ * also derives the run id, a string shared by all tasks of one launch, by which the masters
+ * recognize each other.
  *
  * The result is either a valid rank and size, or an error that the user can override with --size. A
  * batch script's own environment is not mistaken for that of a launched task. If two launchers
@@ -31,9 +33,10 @@ interface Launcher {
    */
   readonly hosts?: string;
   /**
-   * Marks a batch system's own launcher. Its rank may legitimately differ from the MPI rank,
-   * because MPI launchers use it to start one daemon per node. All other launchers describe this
-   * task itself, so they must agree with each other.
+   * Marks a batch system's own launcher, such as srun. MPI launchers use it to start one daemon per
+   * node, so a task may inherit that daemon's rank, which legitimately differs from its MPI rank.
+   * The variables of all other launchers describe the task itself, so they must agree with each
+   * other.
    */
   readonly isBatchSystem?: true;
   /**
@@ -283,10 +286,10 @@ const describe = ({ launcher, rank, size }: Placement): string =>
   `${launcher} reports task ${rank} of ${size}`;
 
 /**
- * Detects variables inherited from an enclosing launcher. For example, `srun` inside a shell
- * started by `mpirun -n 1` passes mpirun's "rank 0 of 1" to every task. Variables that really
- * describe this task agree with each other (srun --mpi=pmi2, Flux and jsrun each set several
- * families).
+ * Whether two launchers' variables disagree, which means that one set was inherited from an
+ * enclosing launch. For example, `srun` inside a shell started by `mpirun -n 1` passes mpirun's
+ * "rank 0 of 1" to every task. Merely finding two sets is not an error: srun --mpi=pmi2, Flux and
+ * jsrun each set the variables of several launchers, with consistent values.
  */
 const contradicts = (chosen: Placement, other: Placement, isBatchSystem: boolean): boolean =>
   isBatchSystem
@@ -352,9 +355,12 @@ export const placementOf = (inherited: Environment): Launched => {
 };
 
 /**
- * Whether the torchrun variables were inherited through a flockstep master, in which case they do
- * not describe this process, because each command is independent. False if the command itself ran
- * torchrun: some ancestor then has the same FLOCKSTEP_HOST but not these torchrun values.
+ * Whether the torchrun variables describe an enclosing flockstep master rather than this process.
+ * If torchrun started the master, all of its commands inherit the variables, and must ignore them.
+ *
+ * They do apply if the command itself ran torchrun. To detect that, this examines the ancestors
+ * that belong to the command, which have the same FLOCKSTEP_HOST. If any of them lacks these
+ * torchrun values, the values were set within the command.
  */
 const hasTorchrunOfMaster = (environment: Environment): boolean => {
   if (environment['FLOCKSTEP_HOST'] === undefined) return false;
@@ -369,10 +375,12 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
 };
 
 /**
- * Builds a run id for a torchrun launch. torchrun's own id may be "none", so other values are
- * added. Each torchrun has a random log directory, which identifies the launch if there is only one
- * host. MASTER_ADDR is omitted, because hosts may spell it differently. The restart count is
- * omitted too: each host keeps its own, and a new run id would be rejected while the agents from
+ * Builds a run id for a torchrun launch. torchrun's own id may be just "none", so its port is
+ * added. On a single host, so is its randomly named log directory; on several hosts, an id of
+ * "none" is combined with the batch job's id.
+ *
+ * MASTER_ADDR is omitted, because hosts may spell it differently. The restart count is omitted too:
+ * each host keeps its own, and a new run id would be rejected while the flockstep agents from
  * before the restart are still exiting.
  */
 const runOfTorchrun = (environment: Environment, task: Placement, job: string | null): string => {

@@ -47,7 +47,9 @@ export const validateProcessLimits = (
   const files = Math.max(FILES_OF_MASTER, FILES_OF_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
     return `only ${limits.files} files may be open at once here, but ${who} may need ${files} (ulimit -n ${files})`;
-  // A lone master runs in this process, whose threads have already been counted against the limit.
+  // Adjust the thread count per master. A lone master runs in this process, whose threads already
+  // exist, so they are subtracted. With several masters, each also needs the threads that are added
+  // to Node's default pool.
   const others = masters === 1 ? -THREADS : addedThreads(masters);
   const processes = masters * (PROCESSES_OF_MASTER * THREADS + workers + others);
   if (limits.processes < processes)

@@ -1,15 +1,15 @@
 /**
  * An index of the stored files that each result refers to, so that a search for lost results need
  * not read every result record. Each process appends to its own file in `derived/contents-2`. A
- * line holds a checksum and many entries. An entry holds the key of an attempt and a prefix of each
- * of its paths, followed by `cut/<limit>` if its output was truncated.
+ * line holds a checksum and many entries. An entry holds the key of an attempt and the abbreviated
+ * path of each of its files, followed by `cut/<limit>` if its output was truncated.
  *
- * Entries never become stale. If an entry is missing or damaged, the search reads the record
- * instead.
+ * Entries never become stale, because an attempt's files do not change. If an entry is missing or
+ * damaged, the search reads the record instead.
  *
- * An empty marker file, `whole-<digest>`, records that a search found nothing lost. The digest
- * covers the successful attempts, the names of the stored files and the names of the index files,
- * so a change to any of these invalidates the marker.
+ * An empty marker file, `whole-<digest>`, records that a search found nothing lost, so that the
+ * next search can be skipped. The digest covers the successful attempts, the names of the stored
+ * files and the names of the index files, so a change to any of these invalidates the marker.
  */
 import { hash, randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';
@@ -24,8 +24,9 @@ import { cutLimitOf } from './cut-output.ts';
 import { attemptKey, shortKey } from './short-keys.ts';
 
 /**
- * Entries are written only in full lines, so a job with fewer results than this gets no index.
- * Reading its records is faster than listing their directories anyway.
+ * Entries are buffered until they fill a line, so a job with fewer results than this gets no index.
+ * It does not need one: reading so few records is faster than listing the directories of stored
+ * files, which using the index requires.
  */
 export const ENTRIES_PER_LINE = 256;
 
@@ -137,7 +138,8 @@ export class ContentIndex {
 
   /**
    * Deletes the index, which forces the next search to read every record. Call this after finding a
-   * damaged record, because directory listings cannot reveal damage.
+   * damaged record. A search that uses the index only checks that files exist, so it would not
+   * notice the damage.
    */
   async discard(): Promise<void> {
     for (const name of this.directory.listFresh(this.indexDirectory) ?? [])

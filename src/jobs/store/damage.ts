@@ -40,8 +40,10 @@ const renameDamaged = (path: string, read: BigIntStats | null): void => {
   // The rename fails if the job belongs to another user. Each reader then has to detect the damage
   // itself.
   unlessFailing(() => {
-    // Refresh the directory first. If an export still links to the old file, an NFS client may
-    // resolve the name to that file from its cache, while the rename would move the replacement.
+    // Refresh the directory first, in case a run has already replaced the damaged file with a good
+    // one. While an export still has a hard link to the old file, an NFS client may keep resolving
+    // the name to it from its cache. The check below would then pass, and the rename would move the
+    // good file.
     freshStatus(dirname(path));
     if (isSameFile(read, freshStatus(path))) renameSync(path, path + DAMAGED_SUFFIX);
   });
@@ -73,8 +75,8 @@ export const isStreamIntact = (output: string, result: Result, file: ContentName
 };
 
 /**
- * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to the fault.
- * Throws on a file system failure, because the file itself may be intact.
+ * Hashes the whole file. Resolves to null if it matches `digest`, and otherwise to a description of
+ * the problem. Throws on a file system failure, because the file itself may be intact.
  */
 export const verifyContent = async (
   path: string,

@@ -5,8 +5,9 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { withFileSync } from '../../host/fs/descriptors.ts';
 
 /**
- * Files up to this size are copied rather than linked. Users tend to edit small files, and an edit
- * through a link would affect every item that shares the content. Copying small files is cheap.
+ * When a stored file is exported or passed to a downstream step, it is copied rather than
+ * hard-linked if it is at most this large. Users tend to edit small files, and an edit through a
+ * link would affect every item that shares the content. Copying small files is cheap.
  */
 export const SMALL_CONTENT_BYTES_MAX = 1024 * 1024;
 

@@ -1,8 +1,11 @@
 /**
- * Finds lost results: those whose record or stored files are missing. The search lists each
- * directory of records and stored files once. It reads a record only if the content index
- * (content-index.ts) has no entry for it or indicates a loss. If neither the listings nor the
- * successful attempts have changed since a search that found nothing lost, no item is checked.
+ * Finds lost results: those whose record or stored files are missing. To avoid reading every
+ * record, the search uses the content index (content-index.ts), which lists the stored files of
+ * each successful attempt. It lists each directory of records and stored files once, and reads a
+ * record only if the index has no entry for it or indicates a loss.
+ *
+ * A search that finds nothing lost can save a marker in the index. Later searches then skip all
+ * items, as long as neither the listings nor the set of successful attempts has changed.
  *
  * If a job is too small to have an index, all its records are read, and a directory of records is
  * listed only when a record is not found.
@@ -75,8 +78,9 @@ const ITEMS_PER_PAUSE = 256;
 
 class Search {
   /**
-   * Whether every checked result was found in the directory listings or result tables. Only then
-   * can a later search conclude from unchanged listings that nothing is lost.
+   * Whether the directory listings and result tables alone were enough to show that every checked
+   * result is intact. Only then may the marker be saved, because a later search that trusts it will
+   * notice changes only in those listings and tables.
    */
   isConfirmed: boolean;
   readonly #job: Job;
@@ -84,7 +88,11 @@ class Search {
   readonly #listings: Listings;
   readonly #losses: Losses;
   readonly #records: ResultRecords;
-  /** The indexed attempts, split into those whose files all appear in the listings and the rest. */
+  /**
+   * The attempts in the content index, in two sets. `#lacking` has those with a file that is
+   * missing from the listings, or with output truncated at less than this run's `--max-output`.
+   * `#intact` has the rest.
+   */
   readonly #intact = new ShortKeys();
   readonly #lacking = new ShortKeys();
   /**
@@ -113,8 +121,8 @@ class Search {
         (isIntact ? this.#intact : this.#lacking).add(key);
       }
     } catch (error) {
-      // The remaining records are read individually, so a persistent storage error is reported
-      // then.
+      // If the index cannot be read to the end, the remaining attempts are checked by reading their
+      // records. A persistent storage error is reported at that point.
       if (!isExpectedFailure(error)) throw error;
     }
   }
@@ -178,8 +186,8 @@ class Search {
     const cutLimit = cutLimitOf(record);
     this.isConfirmed &&= cutLimit === Infinity;
     const isIndexed = this.#intact.has(key) || this.#lacking.has(key);
-    // Do not index a lost result. The missing file may have referred to other files, so the entry
-    // could be incomplete.
+    // Do not index a lost result. An index entry must list all of the result's files, and some of
+    // them may be named only inside the file that is missing.
     if (extendsIndex && !isIndexed && loss?.state !== 'lost') await index.note(record, root);
     const found = loss ?? (this.#job.streamBytesMax > cutLimit ? TRUNCATED_OUTPUT : null);
     return found && { token, loss: found, name: record.name };
@@ -187,12 +195,12 @@ class Search {
 
   async #read(attempt: AttemptIdentity): Promise<Result | null> {
     const [published = null] = await this.#records.readFinished([attempt]);
-    // A record that is not at its published location may be in a directory that was not listed,
-    // such as `history/`.
+    // If the record is not in `results/`, it may be in a directory that the listings do not cover,
+    // such as `history/`. Unchanged listings would then not prove that it still exists.
     this.isConfirmed &&= published !== null && this.#hasRecord(attempt);
     if (published !== null) return published;
-    // Listing the directory invalidates the NFS client's cached lookup, which may be negative or
-    // point to an older record.
+    // Called only for its side effect. Listing the directory makes the NFS client drop its cached
+    // lookup of this name, which may say that the file does not exist or point to an older record.
     if (!this.#listings.listsRecords) this.#losses.isListed(outputLayout.result(attempt.item));
     return this.#records.ofFinished(attempt);
   }

@@ -1,7 +1,10 @@
 /**
- * Tracks the results that `gc` has freed but a downstream step needs. These count as lost. Each
- * file in `derived/needed` lists attempt keys, one per line. A rerun produces a new key, so the old
- * entry does not affect the new result.
+ * Tracks the results whose files `gc --files` has removed (freed) but which a downstream step
+ * needs. These count as lost, so that they can be rerun.
+ *
+ * Each file in `derived/needed` lists one attempt key per line: a short digest of the job, item and
+ * lease token. A rerun has a new token and therefore a new key, so the old entry does not affect
+ * the new result.
  */
 import { randomBytes } from 'node:crypto';
 import { basename, dirname } from 'node:path';

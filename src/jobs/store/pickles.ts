@@ -79,8 +79,9 @@ interface CallFiles {
 export class PickleAudit {
   private readonly output: string;
   /**
-   * Unfinished calls are indexed by item key. Results are indexed by call identity, which stays the
-   * same across reruns.
+   * The pickles that each call needs. An unfinished call is stored under its item key. A result is
+   * stored under the call's identity, the part of the key that stays the same across reruns, so
+   * that a newer result replaces an older one.
    */
   private readonly needs = new Map<string, CallFiles>();
 

@@ -18,9 +18,10 @@ const POLL_INTERVAL_MS = 200;
 
 const findMissingPart = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
-  // A run creates `selections` after the view and the job record, so both must once have existed.
-  // Skip epochs that contain a `views` directory: storage formats 1 to 4 moved the views there when
-  // retiring a job.
+  // Find the jobs (epochs) that have a `selections` directory. A run creates it after the first
+  // view and `job.json`, so if either of those is missing, it has been deleted. Skip old jobs that
+  // have their own `views` directory: storage formats 1 to 4 moved the views there deliberately
+  // when a job was retired.
   const epochs = list(layout.epochs).filter((epoch) => {
     const names = isHex256(epoch) ? list(layout.state(epoch)) : [];
     return names.includes('selections') && !names.includes(layout.views);

@@ -107,11 +107,13 @@ export class ResultRecords {
   }
 
   /**
-   * Reads the record of this specific attempt, even if it is not yet published or has been
-   * replaced. Returns null if the attempt produced no record. Returns 'unseen' if the record is not
-   * yet visible on this host or has been removed, as happens to a failure record when the item
-   * finishes again. If `isThorough` is false, the output directory is searched only at the
-   * published location.
+   * Reads the record of the attempt that finished this item, even if the record is not yet
+   * published or has been replaced. If `isThorough` is false, the stage and `history/` are not
+   * searched.
+   *
+   * Returns null if the attempt produced no record. Returns 'unseen' if a record is expected but
+   * cannot be found. It may not be visible on this host yet, or it may have been removed, as a
+   * failure record is once a rerun of its item finishes.
    */
   ofEnded(ended: EndedItem, isThorough = true): Result | null | 'unseen' {
     const { state, status, ending } = ended;
@@ -271,7 +273,10 @@ export class ResultRecords {
     return this.#output.examine(path, 0).kind !== 'absent' || this.#isListed(path);
   }
 
-  /** Listing the directory also clears the NFS client's negative cache entry for the name. */
+  /**
+   * Checks that a path exists by listing its directory. This also makes an NFS client forget a
+   * cached "no such file" answer for the path.
+   */
   #isListed(path: string): boolean {
     const directory = dirname(path);
     if (directory === '.') return this.#output.existsNow?.(path) ?? true;

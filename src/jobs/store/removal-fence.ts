@@ -1,7 +1,8 @@
 /**
  * Stops a concurrent or stalled `gc --replaced` or `gc --files` from deleting files that a run is
  * about to store. `gc` deletes a file by first renaming it into a private trash directory, the bin.
- * A run removes the bin, so any further rename fails. See jobs/gc/removal.ts for the full protocol.
+ * A run removes the bin before it stores anything, so any further rename by that `gc` fails. See
+ * jobs/gc/removal.ts for the full protocol.
  */
 import { openForReading } from '../../host/fs/open.ts';
 import type { Clock } from '../../base/ports/clock.ts';

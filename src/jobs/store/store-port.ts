@@ -29,8 +29,8 @@ export const realStore = (
   beginView: async (removal) => {
     const files = openForReading(output);
     await endRemoval(files, clock, removal);
-    // Remove the list of non-current results that a retired job left behind, because this run
-    // determines which results are current.
+    // `gc --retire` deletes a job's ledger, and leaves a file that records which results were not
+    // current. Remove that file, because this run now determines which results are current.
     await files.remove(outputLayout.retired);
   },
 });

@@ -39,9 +39,10 @@ const FIELDS = Object.keys(FIELD).length;
 const BUCKETS = 2 ** 18;
 
 /**
- * The index stores 64 bits of an item's key, in addition to the 18 bits that select its bucket.
- * Half of the 64 come from near the start of the key, because the keys of all calls to one Python
- * function share a suffix.
+ * To save memory, the index identifies an item by three parts of its hexadecimal key: 18 bits that
+ * select the hash bucket, and two stored 32-bit numbers, `high` and `low`. `high` comes from near
+ * the start of the key. The end alone would not be enough, because the keys of all calls to one
+ * Python function share a suffix.
  */
 const highOf = (item: string): number => Number.parseInt(item.slice(5, 13), 16);
 const lowOf = (item: string): number => Number.parseInt(item.slice(-8), 16);
@@ -89,7 +90,10 @@ export interface TabledResult {
   readonly path: string;
 }
 
-/** Yields the intact records of one epoch, or of all if `epoch` is null, each table in write order. */
+/**
+ * Yields the intact records of the job with this epoch, or of all jobs if `epoch` is null. The
+ * records of each table come in the order in which they were written.
+ */
 export function* readTables(
   files: TableFiles,
   epoch: string | null,
@@ -265,7 +269,8 @@ export class TableIndex {
   #read(table: Table, offset: number, length: number): Result | null {
     let { window } = table;
     if (offset < window.offset || offset + length > window.offset + window.bytes.length) {
-      // Commands finish out of order, so the next requested line is often slightly before this one.
+      // Also read and cache some bytes before this line. Commands finish out of order, so the next
+      // line requested is often slightly earlier in the table.
       const from = Math.max(offset >= table.newFrom ? table.newFrom : 0, offset - WINDOW_BYTES / 2);
       const bytes = offset - from + Math.max(length, WINDOW_BYTES);
       window = { offset: from, bytes: readChunk(this.#files, table.path, from, bytes) };

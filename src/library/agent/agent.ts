@@ -1,18 +1,22 @@
 /**
- * An agent is a master whose items are processed by a client program, written in any language.
+ * An agent is a master whose items are processed by a program written in any language. In this
+ * file, "client" means that program, not a mount of the file system.
  *
  * The client sends one request per line (`receive`) and gets messages back (`send`); both are
- * defined by schemas/agent-*.json. The order is `hello`, any number of `serve`, `join`, then all
- * other requests. The last message is `ended`.
+ * defined by schemas/agent-*.json. It sends `hello`, then a `serve` for each procedure that it
+ * offers, then `join`, and only then any other request. The agent's last message is `ended`.
  *
  * Each request with an id is answered once, at the latest when the master ends. Answers to
  * different requests may come in any order. An invalid line causes one `error` message. If the
  * client disconnects, the master leaves. If the client died, each item that it held counts as a
  * failed attempt; otherwise, its items are released.
  *
- * A stop signal normally causes the master to leave. If the client set `outlivesSignals`, the
- * signal only stops further claims, and the master remains a member for as long as the program runs
- * [P-303].
+ * The agent stops its master through three abort signals: `drain` stops the whole job, `leaving`
+ * makes only this master leave, and `now` stops it from waiting for unfinished items.
+ *
+ * A stop signal such as SIGTERM normally causes the master to leave. If the client set
+ * `outlivesSignals` in its `hello`, the signal only stops further claims, and the master remains a
+ * member for as long as the program runs [P-303].
  */
 import {
   FlockstepError,
@@ -97,8 +101,9 @@ const EXCHANGE_HEAD = /^\s*\{[^{]*"type"\s*:\s*"exchange"/;
 /** How long an exiting agent waits for its files to be removed. */
 const CLOSE_MS = 1_000;
 /**
- * Replaces CLOSE_MS after a clean exit. A longer wait is worthwhile then: the file system is known
- * to work, and a leftover state file would make the group appear interrupted.
+ * Used instead of CLOSE_MS if the master ended without an error. A longer wait is worthwhile then:
+ * the file system is known to work, and if the file that describes this program's state were left
+ * behind, `status` would report the group as interrupted.
  */
 const CLEAN_CLOSE_MS = 5_000;
 /** Limits concurrent `publish` requests, because each may hold a file open. */
@@ -111,9 +116,12 @@ const whenAborted = (signal: AbortSignal, action: (reason: unknown) => void): vo
 };
 
 /**
- * Throws E_USAGE if a number in the request's data cannot be represented exactly. Requests that
- * other members are waiting for are converted to failures instead: a response fails the call, and a
- * contribution fails the collective or `iterate` round.
+ * Checks that every number in the request's data can be represented exactly in JavaScript, and
+ * returns the request to dispatch.
+ *
+ * An inexact number in a `call` or `send` throws E_USAGE. Rejecting a `respond`, `exchange` or
+ * `iterate` request would leave other members waiting for it, so it is instead replaced by a
+ * request that fails the call, collective or round.
  */
 const checkNumbers = (request: AgentRequest, line: string): AgentRequest => {
   const hasData = ['call', 'respond', 'exchange', 'iterate', 'send'].includes(request.type);
@@ -136,10 +144,12 @@ const refusalOf = (id: number, error: unknown): AgentMessage => {
 
 const waitOf = (request: OpenRequest, clock: Clock): OperationWait => {
   const deadlineMs = 'deadlineMs' in request ? request.deadlineMs : undefined;
-  // Calls enforce their own deadline, so that a timeout can report whether the call was sent.
+  // Set no deadline here. The code that makes remote calls enforces it, because only that code can
+  // report whether a call that timed out had been sent.
   if (request.type === 'call') return new OperationWait(request.type, clock, undefined);
   if (request.type === 'lock') {
-    // A deadline of 0 means "try once", which still has to wait for the root master's reply.
+    // A deadline of 0 means "try once". Do not treat it as a time limit, because even a single try
+    // must wait for the root master's reply.
     const limitMs = deadlineMs === 0 ? undefined : deadlineMs;
     return new OperationWait(`the request for ${describeLock(request.name)}`, clock, limitMs);
   }
@@ -182,8 +192,9 @@ export class Agent {
    */
   private askedToLeave: Promise<void> | null = null;
   /**
-   * Whether the client sent `leave` with a `finished` field. A `leave` without it counts as an
-   * interruption, and the exit status reflects that.
+   * Whether the program ended its membership deliberately, by sending `leave` with `finished` set
+   * to either true or false. A `leave` without that field counts as an interruption, and the exit
+   * status reflects that.
    */
   private isProgramOver = false;
   private hasOtherFinished = false;
@@ -239,8 +250,8 @@ export class Agent {
       // Do not count a failed attempt if the agent also received a stop signal. A batch system
       // signals both processes, so the item did not cause the program's death.
       this.pool.endHeld(hasDied && !leave.aborted ? DIED : undefined);
-      // Abort `now` only after the master has started leaving. Any earlier, it would stop the whole
-      // job.
+      // `now` stops the master without waiting for items. Trigger it only once the master is
+      // leaving, because otherwise it would stop the whole job instead of just this member.
       void left.then(() => this.now.abort('the client is gone'));
     };
     if (hasItems && !wasLeaving && hasClientDied !== undefined) void hasClientDied().then(endItems);
@@ -259,8 +270,9 @@ export class Agent {
       return;
     }
     if (this.state !== 'running') refuseUsage(`${request.type} is not allowed before join`);
-    // Record that the program is active, for idle detection. Group operations are excluded because
-    // `Group` decides which of them count as activity. For example, an abandoned receive does not.
+    // Record that the program is active, so that it is not considered idle. Operations between
+    // members are skipped here, because `Group` decides which of them count as activity. For
+    // example, a receive that the program gives up on does not.
     if (!('id' in request) || request.type === 'publish') this.group?.activity.noteActive();
     switch (request.type) {
       case 'claim':
@@ -354,11 +366,12 @@ export class Agent {
     this.pool.stopClaims();
     this.world.send({ type: 'stopping', why: 'received a stop signal', endsClaims: true });
     this.maps.close();
-    // Restart the idle timer, so that the program has the full period to react even if it was
-    // already waiting before the signal.
+    // Count the signal as activity. Otherwise, a program that had long been waiting would already
+    // count as idle, and `leaveWhenIdle` below could leave before it had time to react.
     this.group?.activity.noteActive();
-    // Leave once all members are idle, to avoid a hang. The program may expect the signal to
-    // interrupt its wait, and other members may be waiting for this member's claims to end.
+    // Staying a member indefinitely could hang the group: the program may be blocked in a wait that
+    // it expects the signal to interrupt, while other members wait for this one. As a fallback,
+    // leave once all members are idle.
     if (this.group !== null) void this.leaveWhenIdle(this.group, reason);
   }
 
@@ -410,7 +423,8 @@ export class Agent {
         const { link, rosters } = await this.joined.promise;
         if (this.drain.signal.aborted) return false;
         if (this.isProgramOver) return true;
-        // With fixed membership (fail-fast), all members exit as soon as one finishes.
+        // With `--fail-fast`, all members exit as soon as one finishes. If that is why this member
+        // is exiting, treat it as having left normally too.
         this.hasOtherFinished =
           link.isFailFast && (await rosters.departures.hasAnyFinished(rosters.current.ids));
         return this.hasOtherFinished;
@@ -428,8 +442,10 @@ export class Agent {
     }
     group?.stateFile.freeze();
     if (finished !== undefined && group !== null && group.rosters.current.ids.length > 1) {
-      // Drain incoming calls only if this member holds no items. Otherwise it keeps its rank until
-      // those items are done, and they may depend on calls to this member.
+      // Before leaving, drain incoming remote calls: refuse new ones, and let the commits in
+      // progress finish. This is safe only if the program holds no items. Otherwise, it remains a
+      // member until those items are done, and finishing them may require further calls to this
+      // member.
       const drainsCalls = this.served.procedures.size > 0 && !this.pool.holdsItems;
       if (drainsCalls) this.pool.stopClaims();
       await group.announceDeparture(finished ? 'finished' : 'left', { drainsCalls });
@@ -477,9 +493,11 @@ export class Agent {
 
   /**
    * Receives up to `count` messages. All but the last are sent to the client directly, and the last
-   * is returned as the answer. A message with a `packed` value ends the batch early, because such a
-   * value may be stored in a file. Later messages stay in the inbox, which deletes their files if
-   * the client never requests them.
+   * is returned as the answer.
+   *
+   * The batch ends early at a message with a `packed` value (one that is not sent as plain JSON),
+   * because such a value may be stored in a file that must eventually be deleted. Later messages
+   * stay in this member's inbox, which deletes their files if the client never requests them.
    */
   private async receiveMessages(
     group: Group,
@@ -565,8 +583,9 @@ export class Agent {
   }
 
   /**
-   * Returns a notice if this member is exiting only because another member did, and null otherwise.
-   * Without the notice, the program might not find out for a long time.
+   * Returns a notice for the program if `--fail-fast` is ending this member because another member
+   * exited, and null otherwise. Without the notice, a busy program might not find out for a long
+   * time.
    */
   private failFastNotice({ error }: MasterOutcome): AgentMessageOf<'notice'> | null {
     const isOwnEnd = this.leaving.signal.aborted || this.drain.signal.aborted;
@@ -579,8 +598,9 @@ export class Agent {
   private refuseLine(reason: string, line: string): void {
     this.sendError(new FlockstepError('E_USAGE', reason));
     if (EXCHANGE_HEAD.test(line)) {
-      // Contribute a failure to the collective. Otherwise, the other members would match their
-      // current collective with this client's next one.
+      // The invalid line was meant to be a collective, so take part in that collective and make it
+      // fail. Collectives are matched by their order: if this one were skipped, the other members
+      // would pair it with this client's next one.
       const round = {
         type: 'exchange',
         id: 0,

@@ -24,8 +24,9 @@ export const streamDigestOf = (bytes: Uint8Array): StreamDigest => ({
 });
 
 /**
- * Writes any output that is too long to store inline to files. If that fails, the returned fields
- * prevent the result from being published.
+ * Saves standard output and standard error to files if they are too long to fit in the result
+ * record. If a write fails, returns `spoolErrno` for a transient error and `failed` otherwise.
+ * Either field prevents the result from being published.
  */
 const spoolStreams = (
   streams: Readonly<Record<'stdout' | 'stderr', Buffer>>,
@@ -56,8 +57,8 @@ export const resultOfCompletion = (
   const { exitStatus = 0, failed } = completion;
   const stdout = decodeTextOrBase64(completion.stdout, completion.stdoutBase64);
   const reason = withoutMiddle(failed ?? '', REASON_CHARACTERS_MAX);
-  // The ledger stores a failure reason as one short line, so a longer reason, such as a traceback,
-  // is also saved as standard error.
+  // The ledger stores a failure reason as one short line. To preserve a longer reason, such as a
+  // traceback, use it as standard error, unless the program supplied its own.
   const details = boundedText(reason) === failed ? '' : failed;
   const stderr = Buffer.from(completion.stderr ?? details ?? '');
   return {

@@ -12,7 +12,10 @@ interface OpenMap {
   readonly calls: MapCall[];
   readonly items: Set<string>;
   readonly closed: AbortController;
-  /** Set by the first `map-wait`, after which the list of calls is complete. */
+  /**
+   * Delivers the outcomes of the map's calls. Set by the first `map-wait` request, after which no
+   * more calls may be added.
+   */
   followed?: Promise<FollowedMap>;
   isAwaited: boolean;
 }

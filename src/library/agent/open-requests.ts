@@ -1,9 +1,11 @@
 /**
- * Tracks and limits the unanswered requests from an agent's client program.
+ * Tracks and limits the unanswered requests from an agent's client program. There are two ways to
+ * enforce the limit.
  *
- * An operation between members, such as a receive, may depend on a request that the agent has not
- * read yet. Pausing input could therefore deadlock, so operations over the limit are rejected
- * instead. A `publish` always completes on its own, so too many of those just pause input.
+ * With too many `publish` requests, the agent stops reading from the program until some complete,
+ * which they always do on their own. That could deadlock for operations between members: a pending
+ * receive may be waiting for the reply to a send that the agent has not read yet. Operations over
+ * the limit are therefore rejected instead.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OperationWait } from '../../coordinator/wire/wait.ts';

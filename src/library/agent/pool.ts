@@ -3,13 +3,14 @@
  * items, processes them and reports the outcomes. Each request for one item is a claim, which the
  * pool presents to the master as a ready worker. A claim is open until it gets its item.
  *
- * An item is revoked when it times out or the job is stopped with `now`. An attempt to complete an
- * item that the client does not hold, or no longer holds, is rejected and has no effect. The client
- * may keep working on a revoked item.
+ * An item is revoked (taken back from the client) when it times out or the job is stopped
+ * immediately, as by `stop --now`. The pool cannot stop the client from working on a revoked item,
+ * but it rejects the completion of any item that the client does not currently hold.
  *
- * A claim for a `map` operation accepts only the items of that map, and a plain claim accepts only
- * items that belong to no map. A ready worker is not tied to a particular claim until it is
- * assigned an item.
+ * There are two kinds of claim. In the library's `map` operation, each function call is an item,
+ * and the map's claims accept only its own items. A plain claim accepts only items that belong to
+ * no map. Ready workers are interchangeable: the pool picks a matching claim only when the master
+ * assigns an item.
  */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -59,8 +60,9 @@ type Wanted = Pick<ReadonlySet<string>, 'has'>;
 const PLAIN: Wanted = { has: (item) => !isMapCall(item) };
 const EMPTY = new Uint8Array(0);
 /**
- * The grace period for an abandoned item. A program that exits its loop with `break` may still
- * complete the item shortly afterwards.
+ * How long the client may still complete an item that it has abandoned, by leaving its loop over
+ * the items while holding it. A program may `break` out of the loop and complete the item just
+ * afterwards.
  */
 const ABANDONED_MS = 5_000;
 const ABANDONED = 'its loop exited before the item was finished; claim() keeps an item';
@@ -73,7 +75,10 @@ export class ClientPool implements WorkerPool {
   private readonly unclaimed: number[];
   /** The workers that have been reported to the master as ready. */
   private readonly waiting = new Set<number>();
-  /** The number of open claims: the plain ones, and those of each open map. */
+  /**
+   * The number of open claims, keyed by the set of items that they accept. There is one entry for
+   * plain claims, and one for each map in progress.
+   */
   private readonly claims = new Map<Wanted, number>([[PLAIN, 0]]);
   private readonly held = new Set<Held>();
   private readonly emptied = new Condition();
@@ -113,8 +118,8 @@ export class ClientPool implements WorkerPool {
   }
 
   /**
-   * Claims `count` of a map's items. The job stays open until `endClaims` is called, even if
-   * `count` is 0.
+   * Adds `count` claims that accept only `items`. If these are a map's items, the job is also kept
+   * from finishing until `endClaims` is called, even if `count` is 0.
    */
   claimAmong(items: Wanted, count: number): void {
     this.claims.set(items, this.takesClaims ? this.claimsOf(items) + count : 0);

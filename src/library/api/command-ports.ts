@@ -29,8 +29,9 @@ import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 /**
- * The search path argument for `checkCommand`. With `--setup`, it is null, which skips the search:
- * each worker pool looks for the program after the setup has run.
+ * Returns the search path with which `checkCommand` verifies that the program exists. Undefined
+ * selects the default path, and null skips the search. It must be skipped with `--setup`, which may
+ * be what makes the program available; the worker pool searches once the setup has run.
  */
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
   equipment?.setup === undefined ? undefined : null;
@@ -88,8 +89,9 @@ const dependencyPorts = (
 };
 
 /**
- * True if the run is certain to need its workers, in which case they are started during the lock
- * proof.
+ * Whether the run is certain to need workers. If so, the process that runs the commands is started
+ * early, during the lock proof. Otherwise, it is started on demand, because a resumed job may have
+ * nothing left to run.
  */
 const expectsWork = (
   host: HostOptions,

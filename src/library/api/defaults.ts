@@ -12,7 +12,10 @@ type Optional<T> = { readonly [Key in keyof T]?: T[Key] | undefined };
 
 /** The options of a master, plus obsolete options that the library accepts and ignores. */
 export type AcceptedMasterOptions = MasterOptions & {
-  /** Accepted for compatibility and ignored: items that cannot start soon are always released. */
+  /**
+   * Accepted for compatibility, and ignored. A master always releases claimed items that it cannot
+   * start soon, so that other masters can run them.
+   */
   readonly steal?: boolean;
 };
 

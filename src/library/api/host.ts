@@ -124,8 +124,8 @@ const controlPorts = (
     random: realRandom,
     identity: new RealIdentity(dir),
     probes: async (kind = 'flock') => {
-      // Start the child process that makes lock calls now, so that it is ready when the local
-      // probes finish.
+      // Start the child process that makes lock calls now, so that it is ready for the lock proof
+      // by the time the single-host tests below have finished.
       locks.warmUp();
       const failure = await runLocalProbes({
         stateRoot: dir,
@@ -241,15 +241,18 @@ export const fileCorpusOptions = async (
     outBytesMax: host.maxOutBytes,
     outputFilesMax: host.maxOutFiles,
     remark,
-    // With feedback an output file becomes an item, so the limit for items applies to it.
+    // With `--feedback`, each output file becomes an item, so it must not exceed the size limit for
+    // items.
     ...(options.feedback ? { outputFileBytesMax: maxItemBytes } : {}),
   };
 };
 
 /**
- * Creates the ports that open a job's inputs and results, and that generate a new master ID
- * (incarnation) each time the master rejoins. The inputs are reopened after a rejoin. Pipes can be
- * read only once, so they are skipped if the inputs were already opened under an earlier ID.
+ * Creates two ports that share state. `corpusOf` opens a job's inputs and results, and
+ * `nextIncarnation` generates a new ID (incarnation) for a dropped master that rejoins.
+ *
+ * A master opens its inputs again after rejoining. An input that is a pipe can be read only once,
+ * so pipes are skipped if the inputs were already opened before the rejoin.
  */
 const corpusPorts = (
   options: Omit<CorpusOptions, 'epoch'>,
@@ -299,8 +302,9 @@ const callFiles = (directory: RealDirectory, journals: string | null) => {
         ? directory.hostPath(layout.callJournal(epoch, endpoint))
         : `${journals}/${epoch}/${endpoint}`,
     );
-  // The outbox is always in the coordination directory, so that a host that takes over an endpoint
-  // can see which calls its predecessor sent.
+  // The outbox is always in the coordination directory. If a master on another host takes over this
+  // endpoint (the name under which calls are sent and received), it must be able to see which calls
+  // were already sent.
   const outbox = (epoch: string, endpoint: string, peer: string): JournalFiles =>
     new DirectoryJournalFiles(directory.hostPath(layout.callOutbox(epoch, endpoint, peer)));
   return { journal, outbox };

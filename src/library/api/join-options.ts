@@ -9,8 +9,8 @@ import type { Procedures } from '../client/procedures.ts';
 import type { JobFlags } from '../options/job-spec.ts';
 
 /**
- * `JobFlags` is not used here, because it would pull the types of all commands into the published
- * type declarations.
+ * Command-line flags by name. The more precise type `JobFlags` is avoided here, because it would
+ * pull the types of all commands into the published type declarations.
  */
 type Flags = Record<string, unknown>;
 /**
@@ -81,8 +81,8 @@ const OPTIONS = {
   /** The delays before the second attempt, the third and so on. The last value repeats. Default: no delay. */
   retryDelaysMs: flag<readonly number[]>('retry-delay', (delays) => list(delays?.map(seconds))),
   /**
-   * Stops the job when this many items have failed permanently, or this percentage: 100 or '10%'. Default: no
-   * limit.
+   * Stops the job when too many items have failed permanently. Give a count, such as 100, or a
+   * percentage, such as '10%'. Default: no limit.
    */
   maxFailures: flag<number | `${number}%`>('max-failures'),
   /** Creates an item from each file that is left in `item.out`. Default: false. */
@@ -94,8 +94,9 @@ const OPTIONS = {
   /** How long one proof of the lock may take. Default: 30 s. */
   clusterTimeoutMs: flag<number>('cluster-timeout', seconds),
   /**
-   * How long to wait for a file server that does not respond. Default: 30 minutes, but about one
-   * `memberTtlMs` with `failFast` or a shortened `memberTtlMs` or `clusterTimeoutMs`.
+   * How long to wait for a file server that does not respond. Default: 30 minutes. If you set
+   * `failFast`, or lower `memberTtlMs` or `clusterTimeoutMs`, the default is about `memberTtlMs`
+   * instead.
    */
   outageTimeoutMs: flag<number>('outage-timeout', seconds),
   /**

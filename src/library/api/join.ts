@@ -149,7 +149,9 @@ class ProcessChannel implements AgentChannel {
 
   onProgramIdle(awaitsAgent: () => boolean, listener: () => void): void {
     const checkIdle = (): void => {
-      // The timer keeps the event loop alive, so that the agent's messages are still read.
+      // The program is still waiting for the agent, so the process must not exit yet. An empty
+      // timer keeps the event loop alive, and `beforeExit` repeats this check once the timer has
+      // fired.
       if (awaitsAgent()) return void setTimeout(() => {}, IDLE_POLL_MS);
       process.off('beforeExit', checkIdle);
       this.child.keepAlive(true);

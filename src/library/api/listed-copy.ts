@@ -24,8 +24,9 @@ export interface ListedCopy {
   readonly stored: StoredJob | null;
   readonly selector: Selector;
   /**
-   * The shards of the copy. Their transaction numbers are reset to those of the stored ledger,
-   * because the copy's own transactions do not exist on disk.
+   * The state of each shard in the copy, but with the transaction number of the real ledger.
+   * Readers use that number to load the details of finished attempts from disk, where the
+   * transactions made in the copy do not exist.
    */
   readonly storedStates: readonly ShardState[];
   readonly corpus: RealCorpus;

@@ -1,8 +1,11 @@
 /**
- * Decides what `:::` means when it is combined with `--input`, `--table` or `--each-line`. Releases
- * that predate `--makes` passed `:::` and the following values to the command as arguments, and a
- * job that has already run that way keeps this behaviour. Other jobs run the command once per
- * value. If the command appears to wrap GNU parallel, a warning explains how to pass `:::` through.
+ * Decides what `:::` means when it is combined with `--input`, `--table` or `--each-line`.
+ * Normally, the command runs once for each value after `:::`. Older releases (before `--makes` was
+ * added) instead passed `:::` and the values to the command as ordinary arguments, and a job that
+ * has already run that way keeps that behaviour.
+ *
+ * If the command appears to wrap GNU parallel, which has its own `:::`, a warning explains how to
+ * pass `:::` through.
  */
 import { readFile, stat } from 'node:fs/promises';
 import { commandIdentity } from '../../base/template/template.ts';

@@ -30,9 +30,10 @@ import { reasonsText } from '../../runner/plan/reasons.ts';
 const INDEXED_ITEMS_MIN = 20_000;
 
 /**
- * Whether all done items can be shown to be up to date without loading the ledger, which is the
- * largest use of memory. This shortcut does not apply if individual items or Python calls depend on
- * files, because those must be compared one by one.
+ * Tries to establish that all done items are up to date without loading the ledger, which would
+ * take the most memory. This succeeds if an earlier search marked the stored results as intact, and
+ * they have not changed since. Returns false if results may depend on files or on other jobs,
+ * because each result must then be checked.
  */
 const isKnownUpToDate = async (
   job: JobReader,
@@ -78,9 +79,9 @@ export const listingWithPlan = (listing: ResultListing, plan: JobPlan): ResultLi
     leaving.add(item).add(facts.predecessors.get(item)?.item ?? item);
     returning.add(returnsTo);
   }
-  // While an edited input waits to run again, its old result is normally still listed. Mark that
-  // result as superseded if a run on an intermediate version of the input has overwritten its
-  // output.
+  // While an edited input waits to run again, its old result is normally still listed. The
+  // exception is an input that was edited twice: the run on version 2 may have overwritten the
+  // output of version 1. If so, mark the result of version 1 as superseded.
   const predecessors = new Set(Array.from(facts.predecessors.values(), ({ item }) => item));
   for (const [item, state] of listing.parts.retained ?? [])
     if (state === AWAITS_NEW_CONTENT && !predecessors.has(item) && facts.losses.has(item))

@@ -88,7 +88,7 @@ import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
 export interface Names {
   count: number;
-  /** The first few names, subject to the same limit as the previewed commands. */
+  /** The first few names, up to the `count` passed to `previewHost`. */
   readonly first: string[];
 }
 
@@ -103,7 +103,8 @@ export interface RunPreview extends Preview {
     readonly done: Names;
     readonly failed: Names;
     /**
-     * Notices about outdated results, which the run would either keep or replace with a new item.
+     * Messages for the user about outdated results. The run would either keep such a result or, if
+     * its input has changed, replace it by running a new item.
      */
     readonly notices: readonly PlanNotice[];
     /** The number of failed items that affect the exit status. */
@@ -116,15 +117,16 @@ export interface RunPreview extends Preview {
     readonly listed: readonly ListedValues[];
     readonly paths: JobPaths;
     /**
-     * Files whose modification times show when the job last ran. Null while any item is leased,
-     * because its command may have written files after its last log entry.
+     * Paths whose timestamps show when the job started and when its commands ended. Null while any
+     * item is leased, because that item's command may have written files later than the timestamps
+     * suggest.
      */
     readonly timeMarks: TimeMarks | null;
     /** Whether the run would select exactly the same items as the previous run. */
     readonly isSameSelection: boolean;
     /**
-     * Whether the run would first restore the old results that were retained during an interrupted
-     * rerun.
+     * Whether the run would start by restoring old results. An item that is marked for a rerun
+     * retains its previous result, which can be restored if the rerun was interrupted.
      */
     readonly restoresResults: boolean;
     /** The numbers of the latest view and request that the preview read. */
@@ -151,7 +153,8 @@ export const findStoredJob = async (root: string, log: Log): Promise<StoredJob |
  * Selects all inputs in the copy of the ledger. For each finished item that would run again, adds
  * its previous state to `reopened`.
  *
- * Each item records the number of the last selection that included it. The returned `oldest` is the
+ * The returned `oldest` lets the caller tell whether the previous run selected all of these inputs
+ * too. Each item records the number of the last selection that included it, and `oldest` is the
  * lowest such number among the inputs, or -1 if any input is new.
  */
 const selectInputs = async (

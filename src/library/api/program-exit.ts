@@ -47,10 +47,13 @@ const RELAY = `trap 'kill -s URG "$0"; again=1' HUP INT TERM
 again=1; while [ "$again" ]; do again=; read -r line; done`;
 
 /**
- * Forwards the program's stop signals to the agent without installing a handler. An unhandled
- * signal kills Node without emitting any event, but a handler would prevent Ctrl-C from killing a
- * blocked program. Instead, a shell in the program's process group receives the group's signals and
- * sends URG to the agent. URG is safe because processes ignore it by default.
+ * Notifies the agent when the program receives a stop signal (HUP, INT or TERM).
+ *
+ * The program cannot do this itself. Without a signal handler, Node dies without emitting any
+ * event; with one, Ctrl-C could not kill a program whose event loop is blocked. Instead, a helper
+ * shell runs in the program's process group, receives any signal sent to that group, and sends
+ * SIGURG to the agent. SIGURG is harmless to a process that does not expect it, because it is
+ * ignored by default.
  */
 export const relayStopSignals = (agent: Child): void => {
   const { pid } = agent.process;

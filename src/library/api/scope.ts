@@ -20,8 +20,8 @@ import { listInCopy, type ListedCopy } from './listed-copy.ts';
 interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly origin?: string;
   /**
-   * The item was previously part of this step, but the upstream step currently has no result for
-   * it.
+   * The item was selected by an earlier run, but not by this one, and the upstream pipeline step is
+   * incomplete. It may be selected again once that step has produced its result.
    */
   readonly isAwaited?: true;
   readonly isRefused?: true;
@@ -47,7 +47,8 @@ const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> 
       if (state.phase !== 'done' && state.phase !== 'withdrawn') add(item, state, state);
   for (const input of inputs) {
     const found = selector.itemOf(newItemOf(input));
-    // A finished item keeps its number, which is the one that `results` shows.
+    // If the item is already in the job, prefer its stored parameters. They include the number that
+    // `results` shows, which is the one that a user would give as `#N`.
     const { parameters = found.parameters } = candidates.get(found.item) ?? {};
     candidates.set(found.item, { ...found, ...(parameters && { parameters }) });
   }

@@ -59,8 +59,8 @@ export const openCheckedValues = async (
     if (!notice.isPassed) log.warn(DESPITE_QUIET, notice.text);
     else if (areNew) common.remark(notice.text);
   };
-  // Skip the check on masters that were given a rank other than 0, because only the root master
-  // reads the values.
+  // Validate the values only on a master whose rank is 0 or not yet assigned, because only the root
+  // master reads them.
   const checks = (options.rank ?? 0) === 0;
   if (!hasResults) {
     const onValues = shellSyntaxWarner(
@@ -76,8 +76,9 @@ export const openCheckedValues = async (
       refuseUsage('--watch needs its values in a file, because each master may have to read them');
     return values;
   }
-  // With --from, each row is combined with upstream results to form items. The step therefore names
-  // and validates the items, and only the columns are checked here.
+  // With `--from`, a row of values is not an item by itself, but is combined with upstream results.
+  // The pipeline code names and validates the resulting items, so only the columns are checked
+  // here.
   const trial = spec && new Values(spec, { ...common, remark: () => undefined });
   if (trial === null) await checkColumns(step, null, used);
   else if (checks && (await trial.check()))
@@ -85,7 +86,10 @@ export const openCheckedValues = async (
   return spec && new Values(spec, { ...common, onColumns });
 };
 
-/** The maximum number of files that the stored record's schema allows. */
+/**
+ * The maximum number of input lists whose digests a job records. The limit comes from the record's
+ * schema.
+ */
 const TABLES_MAX = 256;
 
 /**
@@ -111,8 +115,9 @@ export const hashValueFiles = ({ values, copies }: HostOptions): Promise<StepTab
   hashRegularFiles(values ? filesOf(values) : [], copies);
 
 /**
- * Returns the paths and digests of the run's input lists. Call this before the values are read, so
- * that an edit between the two steps is later detected as a change.
+ * Returns the paths and digests of the run's input lists. Call this before reading the values. If a
+ * list is edited between hashing and reading, the stored digest is then the older one, so the edit
+ * is later detected rather than missed.
  */
 export const hashInputLists = async (
   host: HostOptions,

@@ -5,7 +5,10 @@
 import { FlockstepError, isFlockstepError } from '../../base/errors/errors.ts';
 
 export class CallSite {
-  /** V8 captures the frames at once, and formats them only when they are read. */
+  /**
+   * Records the caller's stack. This is cheap, because V8 formats the captured frames only if
+   * `stack` is read.
+   */
   private readonly origin = new Error('the call');
 
   /**

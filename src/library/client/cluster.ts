@@ -72,8 +72,9 @@ export interface ClusterEnd {
   /** Why the member failed or was interrupted, or null. */
   readonly error: { readonly code: string; readonly message: string } | null;
   /**
-   * Present if the last proof of the lock failed. `generation` identifies that proof, and the counts
-   * are those since the members last changed. The `details` of later errors have these values too.
+   * Present if the last proof of the lock failed. `generation` identifies that proof. The other
+   * fields count the renewals of the proof since the membership last changed. Errors from later
+   * operations carry the same object in `details.failedRenewal`.
    */
   readonly failedRenewal?: {
     readonly generation: string;
@@ -144,7 +145,10 @@ export class Cluster<P = any> {
   private readonly claimants: Deferred<Item | null>[] = [];
   private readonly items = new Map<string, Item>();
   private readonly listeners = new Set<(event: ClusterEvent) => void>();
-  /** Number of claims that were sent to the agent and whose callers have since aborted. */
+  /**
+   * The number of claims that are still open in the agent although their callers have aborted. The
+   * next `claim` reuses such a claim instead of sending another.
+   */
   private spareClaims = 0;
   private end: ClusterEnd | null = null;
   /**
@@ -336,16 +340,17 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Computes in rounds, and resolves to the last state on every member. In each round, all members call
-   * `step` with the same state, and what rank 0 returns is the next one. `step` may use every
-   * collective, and `communicator()`. If a member joins or is gone, the current members repeat the
-   * round.
+   * Computes in rounds, and resolves to the last state on every member. In each round, all members
+   * call `step` with the same state, and the value that rank 0 returns becomes the next state.
+   * `step` may use every collective, and `communicator()`. If a member joins, leaves or dies, the
+   * current members repeat the round.
    *
-   * Each state is stored, and the next run of the program resumes from it. **Other arguments or an
-   * edited main file only cause a warning,** so put the data and the parameters into `version`. The rules
-   * are in docs/reference/iterate.md.
+   * Each state is stored, and the next run of the program resumes from it. **It resumes even if the
+   * program's arguments or main file have changed, with only a warning,** so put the data and the
+   * parameters into `version`. The rules are in docs/reference/iterate.md.
    *
-   * @throws An `IterationError` on every member if `step` or `until` throws. The stored state is kept.
+   * @throws An `IterationError` on every member if `step` or `until` throws. The stored state is
+   *   kept.
    *
    * @example
    * const last = await cluster.iterate(
@@ -382,9 +387,10 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Controls when a job without open items may end. True keeps the job open, so that you can publish
-   * more items later. Null, the initial setting, lets the job end only while this member waits for an
-   * item. False lets the job end even while this member does something else.
+   * Controls whether the job may end once all its items have finished:
+   * - true keeps the job open, so that you can publish more items later.
+   * - null, the initial setting, lets it end only while this member is waiting for an item.
+   * - false lets it end whatever this member is doing.
    */
   hold(on: boolean | null): void {
     this.lines.send({ type: 'hold', on });
@@ -448,8 +454,8 @@ export class Cluster<P = any> {
    */
   broadcast<T>(value: T, root = 0, options: WaitOptions = {}): Promise<T> {
     const isRoot = this.membership.current.rank === root;
-    // The root also receives a copy, so that mutating the result has the same effect on every
-    // member.
+    // Return a copy on the root too, as on the other members, so that modifying the result never
+    // modifies the caller's `value`.
     let own: unknown = null;
     const contribution = (): { value: unknown } => {
       if (isRoot) own = this.transfer.copy(value ?? null);
@@ -698,8 +704,8 @@ export class Cluster<P = any> {
     this.claimsEnded.resolve({ error: { code: 'E_INTERRUPTED', message: why } });
     for (const { resolve } of this.claimants.splice(0)) resolve(null);
     // A program that loops over items need not call `leave`, because the member normally ends with
-    // the job. After a stop signal, the member outlives the loop, so leave automatically once the
-    // program has nothing else to do.
+    // the job. A stop signal ends the loop but not the member, which would keep the process alive.
+    // Therefore, leave automatically once the program has nothing else to do.
     this.channel.onProgramIdle?.(
       () => this.lines.hasOpenQuestions || this.items.size > 0,
       () => this.lines.send({ type: 'leave' }),
@@ -750,8 +756,9 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Called when the program exits or disposes of the member. After a failure, fails the items that
-   * it holds. Otherwise, sends `leave`, and the agent releases any unfinished items.
+   * Called when the program exits or disposes of the member. If `failure` is given, fails each item
+   * that the member holds with that reason. Otherwise, sends `leave`, and the agent releases any
+   * unfinished items.
    */
   private abandon(failure: string | Error | null, exitStatus?: number): void {
     if (failure === null)

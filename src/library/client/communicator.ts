@@ -10,8 +10,8 @@ import { noSuchRank, type WaitOptions } from '../../coordinator/wire/wait.ts';
 /** A message that `Communicator.receive` returned. */
 export interface ReceivedMessage<Data = unknown> {
   /**
-   * The sender's rank in the communicator. It is -1 if the sender had left before the communicator was
-   * created, and another member has its rank.
+   * The sender's rank in the communicator. It is -1 if the sender left before the communicator was
+   * created and its former rank now belongs to another member.
    */
   readonly from: number;
   /** The sender's id. The property is not enumerable. */

@@ -1,10 +1,11 @@
 /**
- * The program's side of collectives, messages and calls. The protocol logic is in the agent. This
- * side copies each value when the program passes it, and preserves the order of requests while
- * large values are written to files.
+ * The program's side of collectives, messages and calls. The protocol logic is in the agent. Small
+ * values travel inside a request, and large ones are written to files that the request refers to.
+ * This class copies each value when the program passes it, and keeps requests in order while their
+ * files are being written.
  *
- * A request without a large value is sent to the agent synchronously, because the program may block
- * its event loop before it awaits the answer.
+ * A request is sent to the agent synchronously unless it has to wait for such a file, because the
+ * program may block its event loop before it awaits the answer.
  */
 import type { CallOptions, CallResult } from '../../coordinator/rpc/index.ts';
 import { deferred } from '../../base/async/queues.ts';
@@ -87,7 +88,10 @@ interface PreparedRequest<T> {
 }
 
 export class GroupClient {
-  /** Identifies the program's last recovery. */
+  /**
+   * The number that the agent assigned to the program's latest recovery (see `Cluster.recover`), or
+   * 0 before the first.
+   */
   recovery = 0;
   private readonly lines: Lines;
   private readonly transfer: Transfer;
@@ -95,9 +99,14 @@ export class GroupClient {
   /** Resolves when the newest request has been sent or has failed. Null if no request is queued. */
   private lastTurn: Promise<void> | null = null;
   /**
-   * The latest view in which the program was notified of a membership change, through a failed
-   * operation or a recovery. `ranks` is updated when any operation fails for that reason, and
-   * `collectives` only when a collective does.
+   * Records which membership changes the program knows about, so that ranks never change meaning
+   * without its knowledge. The program learns of a change when an operation fails with the reason
+   * `view`, or when it recovers. Each field is the view number at that time, and is sent to the
+   * agent as `toldView`:
+   * - `ranks` is sent with calls, and is updated by the failure of any operation.
+   * - `collectives` is sent with collectives, and is updated only by the failure of a collective.
+   *
+   * A recovery updates both.
    */
   private readonly notifiedViews = { collectives: 0, ranks: 0 };
 
@@ -157,8 +166,9 @@ export class GroupClient {
       view,
       toldView,
     };
-    // Report a local failure to the agent. Otherwise, this member's next collective would be
-    // matched with the other members' current one.
+    // If this member cannot contribute, for example because its value cannot be serialized, it must
+    // still take part by reporting the failure. Collectives are matched by their order, so its next
+    // one would otherwise be paired with the other members' current one.
     const refuse = (cause: unknown): void => {
       const refused = withoutMiddle(messageOf(cause), REASON_CHARACTERS_MAX);
       this.lines.ask({ ...head, refused }).catch(ignoreRequestFailure);

@@ -34,7 +34,10 @@ export interface RoundPlace {
 export interface IterateOptions<State> {
   /** Returns whether a state is final. Every member calls it, but only rank 0's answer is used. */
   readonly until: (state: State) => boolean | Promise<boolean>;
-  /** Any value that members can exchange, such as the data. A new version restarts from scratch. */
+  /**
+   * Identifies whatever else the computation depends on, such as its input data. It may be any
+   * value that members can exchange. If it changes, the computation restarts from scratch.
+   */
   readonly version?: unknown;
   /** If false, the computation resumes from its stored state after an edit of `step`. Default: true. */
   readonly compareCode?: boolean;
@@ -138,9 +141,9 @@ type UsedValues = NonNullable<AgentRequestOf<'iterate'>['used']>;
 
 /**
  * Hashes the program's arguments and main file, so that a resumed `iterate` can warn if they have
- * changed. They are a proxy for the variables that the step captures, which cannot be inspected.
- * The step's own source is excluded from the main file, because `compareCode` controls whether it
- * is compared.
+ * changed. The variables that `step` captures cannot be inspected, and a change to the arguments or
+ * file suggests that they may differ. The source of `step` is removed from the file before hashing,
+ * because it is compared separately, subject to `compareCode`.
  */
 const describeMainProgram = ({ words, source }: MainProgram, step: string): UsedValues => {
   const ofArguments = {
@@ -174,7 +177,8 @@ export class IterationClient {
   }
 
   /**
-   * Returns the operation. Inside a step, also marks its rejection as handled; see
+   * Returns `operation`. Inside a step, it first marks the promise as handled, so that Node does
+   * not exit with an unhandled rejection if the round fails before the step awaits it. See
    * round-communicator.ts.
    */
   guard<T>(operation: Promise<T>): Promise<T> {
@@ -226,8 +230,10 @@ export class IterationClient {
       storeIntervalMs: Math.ceil(storeIntervalMs),
     };
     let state: unknown;
-    // `returned` is the last step's result. It replaces `held`, the state cached in this process,
-    // only after the agent has accepted that round.
+    // The agent may ask this process to keep a state in memory (`hold`) instead of sending it.
+    // `returned` is then the serialized result of the latest step, and `held` is the latest state
+    // that the agent has accepted. They are separate because a round may fail after its step has
+    // returned.
     let returned = first;
     let held = first;
     let own: { readonly rank: number; readonly thrown: unknown } | null = null;

@@ -76,7 +76,10 @@ export class Lines {
   private refusedCode: string | null = null;
   /** The error from the agent's `ended` message. */
   private cause: FlockstepError | null = null;
-  /** Why fail-fast has ended the member. */
+  /**
+   * If the `failFast` option ended this member because another member exited, the agent's
+   * explanation.
+   */
   private failFastText: string | null = null;
   /** Once the channel has closed, every request fails with this error. */
   private gone: FlockstepError | null = null;
@@ -139,8 +142,9 @@ export class Lines {
   }
 
   /**
-   * Sends a request and awaits its answer. An abort only sends `cancel`: the answer still decides
-   * the outcome.
+   * Sends a request and awaits its answer. Aborting the signal does not reject the promise
+   * directly. It asks the agent to cancel the request, which may still succeed if the cancellation
+   * arrives too late.
    */
   async ask(question: AgentQuestion, options: WaitOptions = {}): Promise<AgentMessage> {
     return this.startRequest(question, options);
@@ -188,9 +192,9 @@ export class Lines {
       this.failFastText = message.text;
     if (message.type === 'ended') {
       this.cause = errorOfEnd(message);
-      // The agent refuses all open requests just before it sends `ended`. So if the previous
-      // message was a refusal with the same error code, the program has already received this
-      // error.
+      // When the agent ends, it rejects all open requests with its final error, and then sends
+      // `ended`. If the previous message was such a rejection, the program has already received the
+      // error and needs no separate warning.
       this.hasReportedEnd = this.refusedCode === this.cause?.code;
     }
     this.refusedCode = message.type === 'refused' ? message.code : null;

@@ -105,8 +105,8 @@ export class LockClient {
   }
 
   /**
-   * Throws if the lock was lost. This error takes precedence over the block's own, which is often
-   * just a consequence of the abort.
+   * Releases the lock, and throws if it was lost while the block ran. This error replaces any that
+   * the block threw, because a block often fails only as a result of its `signal` being aborted.
    */
   private async release(block: Block): Promise<void> {
     block.isRunning = false;

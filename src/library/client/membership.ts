@@ -1,7 +1,8 @@
 /**
- * Holds a member's rank and group, and tracks the view in which the program last read them [P-300].
- * A program divides its work according to the values that it read, so its first collective must not
- * include a member that joined later.
+ * Holds a member's rank and the list of members, and records which view was current when the
+ * program last read them [P-300]. A program divides its work according to the values that it read.
+ * If it read a size of 3 and a fourth member then joined, its first collective must not silently
+ * include that member.
  */
 export interface Ranks {
   readonly view: number;
@@ -17,9 +18,10 @@ export class ObservedMembership {
   private viewOfMembers: number | null = null;
 
   /**
-   * The view in which the program last read `size` or `members`. If it has read neither, the view
-   * in which it last read `rank`, or else the current view. `rank` has lower priority because
-   * reading it does not reveal that new members have joined.
+   * The view on which the program's knowledge of the group is based. This is the view in which it
+   * last read `size` or `members`. If it has read neither, it is the view in which it last read
+   * `rank`, or else the current view. `rank` is only a fallback, because reading it does not reveal
+   * that new members have joined.
    */
   get seenView(): number {
     return this.viewOfMembers ?? this.viewOfRank ?? this.current.view;

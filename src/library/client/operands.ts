@@ -41,8 +41,9 @@ export const checkTag = (what: string, tag: unknown): void => {
 };
 
 /**
- * Throws E_USAGE if the filter is not an object, or has an unknown key that may be a misspelling of
- * `from`. Other unknown keys cause a warning.
+ * Throws E_USAGE if the filter is not an object, or if it has an unknown key and no `from`, since
+ * that key may be a misspelling of `from`. Otherwise, an unknown key causes only a warning, as does
+ * a misplaced `deadlineMs` or `signal`.
  */
 export const checkFilter = (what: string, filter: unknown): void => {
   if (typeof filter !== 'object' || filter === null)

@@ -14,11 +14,14 @@ import type { Transfer } from '../../coordinator/wire/values/transfer.ts';
  * exchange. If it returns nothing, its caller gets an empty object.
  */
 export interface ServedProcedure<Arguments = object, Result = unknown> {
-  /** `none` only reads. `outside` has side effects, so a crash may leave the call's outcome unknown. */
+  /**
+   * Use `none` if the procedure only reads. Use `outside` if it has side effects; a crash may then
+   * leave the call's outcome unknown.
+   */
   readonly effect: 'none' | 'outside';
   /**
-   * After this time, a `none` procedure is retried, and an `outside` call ends as `unknown`.
-   * Default: no limit.
+   * The time limit for `run`. When it expires, a procedure with the effect `none` is retried,
+   * whereas a call with the effect `outside` ends with the outcome `unknown`. Default: no limit.
    */
   readonly deadlineMs?: number;
   /**
@@ -28,7 +31,10 @@ export interface ServedProcedure<Arguments = object, Result = unknown> {
   run(args: Arguments, from: string, caller: string): Promise<Result> | Result;
 }
 
-/** What a `journal` or `marked` procedure decided. */
+/**
+ * The return value of `JournalProcedure.decide` and `MarkedProcedure.prepare`: the reply for the
+ * caller, and a description of the change to make.
+ */
 export interface Decision<Result = unknown, Effect = unknown> {
   /** The reply. With `ok: false`, the caller gets the status `REFUSED_BY_PROCEDURE` and the text. */
   readonly outcome:
@@ -136,7 +142,10 @@ type ResultOfOne<P> = P extends { decide(...all: never[]): infer D }
       ? Awaited<R>
       : never;
 
-/** True for a name that these procedures define, as opposed to one that only another member serves. */
+/**
+ * True if the procedure table `P` is known at compile time to contain `Name`. It may not, because a
+ * program can call a procedure that only other members serve.
+ */
 type Defines<P, Name> = string extends keyof P ? false : Name extends keyof P ? true : false;
 
 /**

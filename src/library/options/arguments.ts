@@ -19,11 +19,11 @@ const commander = (): typeof Commander => requireDependency('commander') as type
 
 export interface HelpRequest {
   readonly command: CommandSpec | null;
-  /** Set by --all. */
+  /** Whether to print the full help, as --all requests. */
   readonly isWhole: boolean;
   /**
-   * The first operand. It is not necessarily a help subject, because --help can be added to any
-   * command line.
+   * The first operand, which may name a help subject, as in `run --help inputs`. It may also be an
+   * ordinary operand, because --help can be added to any command line.
    */
   readonly subject?: string | undefined;
 }
@@ -63,7 +63,8 @@ const spellingsOf = (name: FlagName): Option[] => {
 /** Converts Commander's message into a one-line usage error. */
 const usageError = (error: CommanderError, words: readonly string[]): FlockstepError => {
   const original = error.message.replace(/^error: /, '').replaceAll(/\s*\n\s*/g, ' ');
-  // For combined short options such as `-kX`, Commander reports only the unknown part.
+  // Extract the unknown option from the message, to look up a hint. It may differ from the typed
+  // word: for combined short options such as `-kX`, Commander reports only `-X`.
   const [, typed] = (error.code === 'commander.unknownOption' && /'(.*)'/.exec(original)) || [];
   const command = COMMANDS.find(({ name }) => name === commandNamed(words));
   const hint = typed === undefined || command === undefined ? null : hintForOption(typed, command);

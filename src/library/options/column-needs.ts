@@ -20,7 +20,10 @@ import {
   type ValueKind,
 } from './values.ts';
 
-/** One week. Node's timers cannot wait longer than 24.8 days. */
+/**
+ * The longest time limit for an item: one week. It must stay below 24.8 days, the longest delay
+ * that Node's timers support.
+ */
 export const ITEM_SECONDS_MAX = 604_800;
 
 const DEVICE_FRACTION_MIN = 0.01;

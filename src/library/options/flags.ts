@@ -43,7 +43,10 @@ interface FlagOptions {
   readonly option?: keyof MasterOptions;
   /** The default, as a user would type it. Left out if there is none, or if `help` explains it. */
   readonly fallback?: string;
-  /** Only our own processes use the flag, so help omits it. */
+  /**
+   * Omits the flag from help, because only flockstep itself passes it, to the processes that it
+   * starts.
+   */
   readonly hidden?: true;
   /** The flag may be repeated; its value is then a list. */
   readonly many?: true;
@@ -52,11 +55,14 @@ interface FlagOptions {
   readonly alias?: string;
   /** The value is part of a command, so it need not be UTF-8. */
   readonly anyBytes?: true;
-  /** `run --masters N` does not forward the flag to its masters: it handles or computes the value. */
+  /**
+   * `run --masters N` does not pass the flag on as typed to the masters that it starts. Either
+   * `run` acts on the flag itself, or it computes the value to pass.
+   */
   readonly notForwarded?: true;
   /**
-   * The flag is not read from the environment. The exception is a subcommand that gives the flag
-   * its own meaning, in `CommandSpec.meanings`.
+   * The flag cannot be set through its FLOCKSTEP_* environment variable. This does not apply to a
+   * subcommand that redefines the flag in `CommandSpec.meanings`, as `results` does for --export.
    */
   readonly notFromEnvironment?: true;
   /** `agent` refuses the flag, because an agent runs no commands and prints no report. */
@@ -64,7 +70,7 @@ interface FlagOptions {
 }
 
 export interface FlagSpec<T = unknown> extends FlagOptions {
-  /** Null for a switch. */
+  /** The parser for the flag's value, or null for a switch, which takes no value. */
   readonly value: ValueKind<T> | null;
   readonly help: string;
 }
@@ -741,7 +747,10 @@ export type FlagValues = {
   readonly [K in FlagName]?: Parsed<(typeof FLAGS)[K]> | undefined;
 };
 
-/** The options of a master that flags set directly. A flag without a value sets nothing. */
+/**
+ * Copies each flag's value to the master option that its `option` field names. Skips flags that
+ * have no such field or no value.
+ */
 export const optionsOfFlags = (values: FlagValues): Partial<MasterOptions> =>
   Object.fromEntries(
     Object.entries<FlagSpec>(FLAGS).flatMap(([name, { option }]) => {

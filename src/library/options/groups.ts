@@ -11,8 +11,9 @@ import { isExploring } from './unused.ts';
 export const GNU_PARALLEL = /(?:^|[\s/;&|(])(?:(?:env_)?parallel|parset|sem)(?:\s|$)/;
 
 /**
- * Whether another option supplies the items, in which case `:::` may be intended as an argument to
- * the user's command.
+ * Whether `:::` could be meant as an argument of the user's command, rather than as flockstep's own
+ * syntax. That is possible if --input, --table or --each-line already supplies the items, and
+ * --header is not given.
  */
 export const mayLeaveGroups = ({ values }: Parsed): boolean =>
   values.header === undefined &&
@@ -61,10 +62,12 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
 const POSITION = /(?<!\$)\{([1-9]\d*)(\/\/|\/\.|\/|\.)?\}/g;
 
 /**
- * Rewrites positional placeholders to column names, such as `{1}` to `{rate}`. GNU parallel accepts
- * `{1}` even with `--header :`, but the stored command must use names, because reordering the
- * groups changes the positions without changing the items. Stops at the first group that is read
- * from a file, because its column name is not known yet.
+ * Rewrites positional placeholders to column names under `--header :`, where the first value of
+ * each group is its name. For example, with `::: rate 1 2`, `{1}` becomes `{rate}`.
+ *
+ * GNU parallel accepts both forms, but the job must store names: reordering the groups produces the
+ * same items, yet changes what `{1}` refers to. Positions from the first `:::: FILE` group on are
+ * left unchanged, because that group's name is in the file, which has not been read yet.
  */
 export const withNamedPositions = (
   command: readonly string[],

@@ -32,7 +32,10 @@ export interface HostOptions {
    * endsWithNul: false }`.
    */
   readonly values?: ValuesSpec | null;
-  /** Replacement contents for input lists and tables, by file name ('-' for standard input). */
+  /**
+   * Contents to use instead of reading the given input lists and tables, keyed by file name ('-'
+   * for standard input). For example, batch jobs use the copies that `submit` stored.
+   */
   readonly copies?: Copies;
   /** Scan input directories for new files until the job ends. */
   readonly watch?: boolean;
@@ -58,9 +61,9 @@ export interface HostOptions {
   /** The file that holds the cluster key. Default: no key. */
   readonly clusterKey?: string | null;
   /**
-   * Where the journal of calls is kept. 'state' (the default) keeps it with the job, so that any
-   * host can take over. Any other value is the path of a local directory, which is created if
-   * missing.
+   * Where to store the journal of the procedure calls that this master has answered. 'state' (the
+   * default) stores it with the job, so that any host can take over. Any other value is the path of
+   * a local directory, which is created if missing.
    */
   readonly callJournal?: string;
   /** The setup of this host, and the resources of each command. */

@@ -19,7 +19,10 @@ export interface JobSpec {
   readonly operands: readonly string[];
 }
 
-/** The values of a flag. A switch has none. */
+/**
+ * Returns the values given for a flag, as strings. The list is empty if the flag is absent, or is a
+ * switch such as --quiet.
+ */
 export const textsOf = (flags: JobFlags, name: FlagName): string[] => {
   const given = flags[name] ?? [];
   return typeof given === 'boolean' ? [] : [given].flat().map(String);

@@ -8,7 +8,10 @@ import type { Parsed } from './parse.ts';
 import { isExploring } from './unused.ts';
 import { plainValues } from './values.ts';
 
-/** Throws E_USAGE if a limit would have no effect. */
+/**
+ * Returns the timeouts after the first one, and all memory limits. Throws E_USAGE for an
+ * unsupported combination, such as --enforce-memory without --memory-per-item.
+ */
 export const limitOptionsOf = (
   parsed: Parsed,
 ): Pick<MasterOptions, 'laterTimeoutsMs' | 'memoryPerItemBytes'> => {

@@ -33,8 +33,8 @@ export interface Parsed extends JobSpec {
   /** Single-valued flags that were given several different values. The last value wins. */
   readonly repeated: ReadonlySet<FlagName>;
   /**
-   * Set if `:::` and its values are passed to the command as arguments, because an earlier run of
-   * the job did so.
+   * Set if `:::` and its values must be passed to the user's command as ordinary arguments, instead
+   * of being expanded into items, because an earlier run of this job treated them that way.
    */
   readonly leavesGroups?: true;
 }
@@ -44,8 +44,9 @@ export type Parse = HelpOrVersion | { readonly kind: 'command'; readonly parsed:
 /**
  * Flags whose environment variable clashes with a variable that flockstep sets for the user's
  * command or for --notify. For example, a command gets its item's path in FLOCKSTEP_INPUT, which a
- * nested flockstep must not read as --input. Each flag maps to a marker variable. If the marker is
- * set, the flag is not read from the environment.
+ * nested flockstep must not read as --input. Each flag maps to another variable whose presence
+ * shows that this process was started by flockstep. If that variable is set, the flag is not read
+ * from the environment.
  */
 const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
   input: 'FLOCKSTEP_ITEM',
@@ -97,8 +98,8 @@ const expandHome = (path: string, source: string, environment: Environment): str
 };
 
 /**
- * Expands `~` in a path flag. The expanded text is saved in `flags`, so that other masters and
- * stored command lines use the same path.
+ * Expands `~` if the flag's value is a path. The caller saves the expanded text in `Parsed.flags`,
+ * so that other masters and stored command lines use the same path.
  */
 const expandFlagValue = (
   name: FlagName,

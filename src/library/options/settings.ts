@@ -23,7 +23,10 @@ import { pickFlags, toArguments, type JobFlags } from './job-spec.ts';
 import { pathOptionsOf } from './path-options.ts';
 import type { InputFilter } from '../../host/inputs/files/filters.ts';
 
-/** All paths inherited from HostOptions are absolute, except when `input` lists several paths. */
+/**
+ * The complete configuration of a master. `dir`, `output` and a single `input` path are absolute.
+ * Multiple input paths are left as the user typed them.
+ */
 export interface Settings extends StepHostOptions {
   readonly values: ValuesSpec | null;
   readonly dir: string;
@@ -50,7 +53,10 @@ export interface Settings extends StepHostOptions {
   readonly progress: 'auto' | 'live' | 'lines' | 'none';
   /** Process id of the `run` that started this master, or null. */
   readonly parent: number | null;
-  /** If true, the first stop request makes only this master leave, and the job continues. */
+  /**
+   * If true, the first stop signal, such as TERM, stops only this master, and the other masters
+   * continue the job.
+   */
   readonly leaves: boolean;
   /** For messages: the command that the user typed, such as `run`. */
   readonly commandName: string;
@@ -66,7 +72,10 @@ export interface Settings extends StepHostOptions {
 export interface SettingsContext {
   readonly directory: string;
   readonly processors: number;
-  /** Random hex digits for the run id of masters that are started here. */
+  /**
+   * Random hex digits from which `run` builds a run ID, if neither --run-id nor a launcher supplies
+   * one.
+   */
   readonly randomRun: string;
   /** Names of the environment's variables. */
   readonly variables?: readonly string[];
@@ -90,13 +99,17 @@ interface Membership {
 }
 
 /**
- * The batch job's ID. Tasks that are launched separately each get their own job step, so this is
- * the only ID that they share.
+ * Returns the batch job's ID, for use as a fallback run ID. Masters started by separate launcher
+ * commands, such as several `srun` calls, have different step IDs, so only the batch job's ID lets
+ * them find each other.
  */
 const jobOf = (launched: Launched): string | null =>
   launched.kind === 'task' ? launched.job : launched.run;
 
-/** A joining master ignores the launcher's rank and size, because the live view decides both. */
+/**
+ * A master started with --join ignores the launcher's rank and size, because both depend on which
+ * masters are already running when it is admitted.
+ */
 const membershipOfJoiner = (values: FlagValues, launched: Launched): Membership => {
   for (const name of ['size', 'rank'] as const)
     if (values[name] !== undefined)
@@ -148,11 +161,14 @@ const membershipOfRun = (parsed: Parsed, launched: Launched, host: SettingsConte
 };
 
 /**
- * The placeholder command recorded for an agent's job. It ensures that only other agents can join
- * the job.
+ * A dummy command to record for an agent's job, which runs no real one. All masters of a run must
+ * have the same command, so this ensures that only other agents can join.
  */
 export const AGENT_COMMAND = ['agent', '{}', '{out}'] as const;
-/** Limits the sum of one client's pending claims and held items. */
+/**
+ * An agent's default for --workers: the maximum number of items that its program may hold or have
+ * requested at once.
+ */
 const AGENT_WORKERS = 64;
 
 export const STDIN = /^(?:\/dev\/stdin|\/(?:dev|proc\/self)\/fd\/0)$/;
@@ -306,8 +322,8 @@ export const workersPerMaster = (processors: number, mastersOnHost: number): num
   Math.min(WORKERS_MAX, Math.max(1, Math.floor(processors / mastersOnHost)));
 
 /**
- * Only options that depend on several flags or on the host are set explicitly here. The rest come
- * from the flag table.
+ * Builds the master's options. Most are copied directly from a flag by `optionsOfFlags`; this
+ * function adds those that depend on several flags or on the host.
  */
 const masterOptionsOf = (
   parsed: Parsed,

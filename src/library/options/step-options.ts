@@ -7,7 +7,10 @@ import { isExploring } from './unused.ts';
 import { NAME_CHARACTERS_MAX } from '../../base/template/item-names.ts';
 import { PATH_NAME } from './values.ts';
 
-/** Limits imposed by the schema of the stored step record. */
+/**
+ * Limits on --from, --with and --group-by. Their values are stored with the job, so they must fit
+ * the schema of that record.
+ */
 const JOBS_MAX = 64;
 const PATH_CHARACTERS_MAX = 4096;
 const COLUMN_CHARACTERS_MAX = 256;

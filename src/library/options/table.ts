@@ -15,7 +15,10 @@ export interface Topic {
   readonly subject?: string;
   readonly title: string;
   readonly paragraphs: readonly string[];
-  /** If another page of the manual covers the topic, cli.md has only this sentence, which links to it. */
+  /**
+   * A sentence that links to the manual page on this topic. If set, docs/reference/cli.md prints it
+   * instead of `paragraphs`.
+   */
   readonly reference?: string;
 }
 
@@ -40,7 +43,10 @@ export interface CommandSpec {
    * shown.
    */
   readonly basics?: Partial<Readonly<Record<FlagName, string>>>;
-  /** Help texts for flags that have a different meaning, and no default, for this command. */
+  /**
+   * Replacement help texts for flags that mean something different for this command. Help does not
+   * show the usual default of these flags.
+   */
   readonly meanings?: Partial<Readonly<Record<FlagName, string>>>;
   /** A flag to omit from this command's help, because only flockstep itself passes it. */
   readonly hides?: FlagName;

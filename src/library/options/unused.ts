@@ -154,8 +154,8 @@ const mayBeDirectory = (path: string): boolean =>
   unlessFailing(() => statSync(path).isDirectory()) ?? true;
 
 /**
- * Returns one warning per reason. With --quiet, returns only the warning that --progress has no
- * effect.
+ * Returns the warnings about options that have no effect. Options that are unused for the same
+ * reason share a warning. --quiet suppresses all warnings except the one about --progress.
  */
 export const findUnusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory): string[] => {
   const { values, typed, repeated } = parsed;

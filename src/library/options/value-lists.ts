@@ -15,8 +15,10 @@ const parseList = <T>(text: string, read: (word: string) => T | undefined): T[] 
 };
 
 /**
- * Parses a list of amounts, rejecting text whose comma may be a decimal separator. "1,5G" is always
- * rejected. With `needsUnits`, so is "1,5", which a spreadsheet may have written.
+ * Parses a comma-separated list of amounts, or returns undefined if it is invalid. A list is also
+ * rejected if its comma could be a decimal comma: "1,5G" may mean 1.5G. A list with no units at
+ * all, such as "1,5", is accepted unless `needsUnits` is set. Table cells require units, because a
+ * spreadsheet may write 1.5 that way.
  */
 const parseAmounts = (
   text: string,

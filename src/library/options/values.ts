@@ -22,7 +22,10 @@ export interface ValueKind<T> {
   readonly beforePath?: RegExp;
   /** The closed set of values, for shell completion. */
   readonly words?: readonly string[];
-  /** If the value may name a column: the kind of that column's cells. */
+  /**
+   * Set if the flag accepts `{column}` in place of a value. Parses each item's value in that
+   * column.
+   */
   readonly cell?: ValueKind<Amount>;
 }
 
@@ -148,7 +151,10 @@ export const bareMemoryNotice = (source: string, value: string): string | null =
     : `${source}: ${bare} has no unit and means bytes; for megabytes, write ${bare}M`;
 };
 
-/** A limit below this would end any program before it has read its input. */
+/**
+ * The smallest accepted --memory-limit. A lower limit would kill any program before it had read its
+ * input.
+ */
 const MEMORY_BYTES_MIN = 2 ** 24;
 
 export const memoryLimitValue = (): ValueKind<number | 'none'> => ({
@@ -168,7 +174,10 @@ export type Amount = number | readonly number[];
 export const isColumn = (value: Amount | ColumnReference | undefined): value is ColumnReference =>
   typeof value === 'object' && 'column' in value;
 
-/** The values of a flag; none if it names a column. */
+/**
+ * Returns a flag's amounts as a list. The list is empty if the flag is absent or refers to a
+ * `{column}`.
+ */
 export const plainValues = (value: Amount | ColumnReference | undefined): number[] =>
   value === undefined || isColumn(value) ? [] : [value].flat();
 

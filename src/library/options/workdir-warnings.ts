@@ -48,8 +48,9 @@ const scriptWarnings = (command: readonly string[], shared: readonly string[]): 
 };
 
 /**
- * Warns about a `:::` value that names a directory without a trailing slash. A value such as `data`
- * reaches the command unchanged, whereas `data/` is made absolute.
+ * Warns about a `:::` value that names an existing directory but has no trailing slash. `data/` is
+ * converted to an absolute path, but `data` is passed unchanged, so the command would not find it
+ * from its --workdir.
  */
 const valueWarnings = (combinations: readonly string[], hasHeader: boolean): string[] => {
   const value = parseValueSources(combinations)
@@ -63,9 +64,10 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
 };
 
 /**
- * Finds a --makes path without a placeholder that was probably meant to be relative to --workdir.
- * Such a path is treated as a log shared by all items, so no item would fail for not creating it,
- * and the mistake would go unnoticed.
+ * Warns about a relative --makes path, such as `result.txt`, that the user probably expects inside
+ * --workdir, although it is resolved from the current directory. Only paths without a placeholder
+ * need the warning: flockstep treats them as logs shared by all items, and does not fail an item if
+ * they are missing, so the mistake would go unnoticed.
  */
 const makesWarnings = (makes: readonly string[], workdir: string, mark: string): string[] => {
   const path = makes.find(

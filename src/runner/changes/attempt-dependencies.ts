@@ -1,10 +1,11 @@
 /**
- * Records what each attempt depended on: the files that its command names, whether its input
- * changed while it ran, and any programs that differ from those stored with the revision (the
- * current version of the job's command).
+ * Records what each attempt depended on, so that later runs can detect outdated results. This
+ * covers the files that its command names, whether its input changed while it ran, and any programs
+ * that differ from those stored with the revision (the current version of the job's command).
  *
- * Files are always checked after the command exits. Short commands share a single check of the
- * programs, so their results wait briefly, as they do for a batched ledger write.
+ * Files and programs are checked for changes after the command exits. To limit the cost for short
+ * commands, attempts that end close together share one check of the programs. This delays their
+ * results by up to PROGRAM_CHECK_INTERVAL_MS.
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { Clock } from '../../base/ports/clock.ts';
@@ -41,7 +42,10 @@ export interface RecorderContext {
   readonly warn?: (text: string) => void;
 }
 
-/** Call this when the command has ended. With `mayWait`, it may wait to share one check with other attempts. */
+/**
+ * Returns the attempt's dependencies. Call this when the command has ended. With `mayWait`, the
+ * check for changed programs may be delayed so that several attempts can share it.
+ */
 export type DependenciesAtEnd = (
   mayWait: boolean,
   hasFailed?: boolean,

@@ -1,10 +1,12 @@
 /**
- * Finds done items whose declared paths (`--makes`) are missing or have changed.
+ * Finds done items whose declared output paths (`--makes`) are missing or have changed. Each such
+ * problem is reported as a `Loss`.
  *
  * The declarations come from the latest revision, that is, the latest version of the job's command.
- * An attempt that ran before a path was declared has no record of that path. Its result counts as
- * lost if the path is missing, was modified after the declaration, or was also the output path of a
- * later attempt.
+ * Normally, each path is compared with the state that the attempt recorded. If the user added
+ * `--makes` after the attempt ran, there is no such record. The result then counts as lost if the
+ * path is missing, was modified after `--makes` was added, or was also the output path of a later
+ * attempt.
  */
 import { readRecordOnce } from '../../base/async/record-reader.ts';
 import { withRetry } from '../../base/async/retry-policy.ts';
@@ -56,8 +58,9 @@ const lossAt = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({
 });
 
 /**
- * Merges the losses of one item. The most serious loss determines the `change` field, and thus
- * whether the user may accept the output as it is.
+ * Combines the losses of one item into one. A loss has a `change` field if the output is complete
+ * but modified, in which case the user may accept it as it is. The combined loss has that field
+ * only if every loss does, and 'other-version' takes precedence over 'edited'.
  */
 const mergeLosses = (losses: readonly Loss[]): Loss => {
   const changes = losses.map(({ change }) => change);
@@ -88,14 +91,16 @@ class DeclaredPathChecker {
     const { declaredBy, faultOf, isExpandable } = this.job;
     const made = result.made?.find((each) => each.template === template);
     const problem = made && (await faultOf(made));
-    // A command killed at a time or memory limit is not required to have created its paths.
+    // Nothing is lost if the recorded path is intact. An unrecorded path is skipped if the template
+    // cannot be expanded, or if the command was killed at a time or memory limit and so did not
+    // have to create it.
     if (problem === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
       return null;
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
-    // Try the current expansions too, because the attempt may have recorded the path relative to a
-    // different working directory.
+    // Check the paths to which the template expands now. The attempt may not have recorded a path,
+    // or may have recorded it relative to a different working directory.
     for (const name of new Set(paths)) {
       if (name === made?.name || (await faultOf({ ...made, name })) !== null) continue;
       if (made !== undefined) return null;
@@ -112,9 +117,10 @@ class DeclaredPathChecker {
   }
 
   /**
-   * Handles an attempt that declared a whole directory, of which `--makes` now declares only some
-   * files. The directory must still be compared, because its other files may be inputs, and the
-   * attempt did not record them separately.
+   * Handles a declaration that was narrowed after the attempt ran, for example from
+   * `--makes out/{}` to `--makes out/{}/result.txt`. The other files in the directory may now be
+   * inputs. The attempt recorded only the directory as a whole, so the whole directory must still
+   * be checked for changes.
    */
   async checkNarrowedDeclaration(
     completion: CompletionRecord,

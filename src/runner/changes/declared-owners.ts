@@ -1,7 +1,10 @@
 /**
  * Prevents an item from overwriting the `--makes` path of a done item, which is called the path's
- * owner. host/inputs/paths/path-owners.ts checks the items of one run against each other before any
- * starts, but cannot account for earlier runs or for the final value of `{#}`.
+ * owner.
+ *
+ * host/inputs/paths/path-owners.ts already detects conflicts among the items of one run before any
+ * starts. This module covers what that check cannot: output from earlier runs, and paths that
+ * contain `{#}`, whose final value is not known at that point.
  */
 import type { ConflictOf, CheckDeclaredPath } from '../../base/ports/inputs.ts';
 import type { AttemptResult, ItemState, MadePath } from '../../base/records/items/item.ts';
@@ -33,7 +36,10 @@ interface Owner extends Identity {
 }
 
 interface LastAttempt {
-  /** Has several entries if `--touch --only` copied the attempt to new versions of its input. */
+  /**
+   * The items that this attempt belongs to. There is normally one, but `--touch --only` copies an
+   * attempt to the item for a new version of the same input.
+   */
   readonly items: readonly string[];
   readonly startedAt: number;
   readonly hasOutput: boolean;
@@ -96,13 +102,15 @@ export class DeclaredOwners {
   }
 
   /**
-   * Returns the conflict check for an item. `awaitListing` must resolve once all items to be rerun
-   * are pending again.
+   * Returns a function that checks whether one of the item's `--makes` paths holds another item's
+   * output. `awaitListing` must resolve once the input scan has reopened all items that are to be
+   * rerun, because those no longer own their paths.
    */
   conflictsOf(item: Claimant, awaitListing: () => Promise<void> = async () => {}): ConflictOf {
     return async ({ template, path }) => {
-      // Only paths with `{#}` need this run's latest results. The input scan has already checked
-      // the others against each other.
+      // Reread the ledger only for a path with `{#}`, which may conflict with an item that finished
+      // during this run. For other paths, the input scan has ruled that out, so one read per run is
+      // enough.
       const isNumbered = template.includes('{#}');
       await (isNumbered || this.reading === undefined ? this.read() : this.reading);
       const absolute = this.context.absolute(path);
@@ -117,8 +125,8 @@ export class DeclaredOwners {
       const wasAttempted = pathsUpFrom(absolute).some((at) => this.attempted.has(at));
       const overwrite = (made: string, creator: string): Awaited<ReturnType<ConflictOf>> => {
         const last = this.attempted.get(absolute);
-        // An item that is being rerun is absent from `owners`, but needs no notice to overwrite its
-        // own file.
+        // No notice is needed if this item was the last to write the path. That is checked in
+        // `attempted`, because an item that is being rerun is not in `owners`.
         if (last?.hasOutput === true && last.items.includes(item.item)) return { wasAttempted };
         const notice = `${made} (--makes) is overwritten; it was created for ${creator}`;
         return { wasAttempted, notice: printable(notice) };
@@ -128,8 +136,8 @@ export class DeclaredOwners {
         if (holding === null) continue;
         const name = (owner.name === item.name ? owner.origin : owner.name) ?? owner.item;
         const made = owner.path === absolute ? path : owner.made.name;
-        // With --name, a row from a different table can have the same name as the item that it
-        // replaces. Allow that, with a notice.
+        // The owner has the same input or name as this item, but different values. For example,
+        // --name can give rows of two tables the same name. Allow the overwrite, with a notice.
         if (isSameInput(owner, item)) return overwrite(made, `different values of ${name}`);
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return overwrite(made, `${name}, which the inputs no longer include`);
@@ -172,8 +180,9 @@ export class DeclaredOwners {
     const state = shard?.items.get(item);
     if (state === undefined || !hasResult(state) || state.grants !== token) return null;
     const problem = await this.context.faultOfMade({ ...made, name: path });
-    // On a retry, this item's earlier attempt already found the path free, so any changed content
-    // there came from that attempt.
+    // Modified output normally still belongs to its owner. On a retry, however, this item's
+    // previous attempt has already passed this check, so the modification is attributed to that
+    // attempt.
     const isRetry = attempts > 1 || interruptions + losses > 0;
     if (problem === 'missing' || (problem !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
@@ -211,7 +220,11 @@ export class DeclaredOwners {
     }
   }
 
-  /** The paths that the current `--makes` declares for an attempt that ran the same command without that option. */
+  /**
+   * Infers the output paths of an attempt that ran before `--makes` was added, by expanding the
+   * current templates. Returns none if the attempt ran a different command or was killed at a
+   * limit.
+   */
   private undeclared(
     item: string,
     result: AttemptResult,

@@ -37,8 +37,9 @@ export interface LossSearch extends Pick<Comparison, 'until'> {
 
 export interface EvaluationInputs extends LossSearch, Pick<Comparison, 'programs' | 'onAttempt'> {
   /**
-   * The limits to check finished attempts against. Defaults to those of the last run. Null skips
-   * the check, for jobs with their own success rules.
+   * The `--accept-exit`, time and memory limits against which finished attempts are checked.
+   * Defaults to those of the last run. Null skips the check, for jobs that decide success by other
+   * rules.
    */
   readonly limits?: CommandLimits | null;
 }

@@ -1,6 +1,6 @@
 /**
- * Lists the finished items for the search for lost results, and tests whether an attempt is an
- * item's current result.
+ * Helpers for detecting lost results: one lists the finished items whose output must be checked,
+ * and the other tests whether an attempt is an item's current result.
  */
 import type { FinishedItems, ItemEntries } from '../../base/ports/store.ts';
 import { shardOf, type ShardState } from '../ledger/rules/ledger.ts';

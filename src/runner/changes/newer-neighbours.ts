@@ -15,8 +15,9 @@ import { escapeRawBytes } from '../../base/strings/bytes.ts';
 const MARGIN_MS = 100;
 
 /**
- * The warning, or null if there is no such file. A script need only be newer than the oldest kept
- * result. Any other file must be newer than all results, because a command may have written it.
+ * Returns the warning, or null if no neighbouring file is newer. A source code file is reported if
+ * it is newer than the oldest reused result. Any other file must be newer than all results, because
+ * it might be the output of one of the commands.
  */
 export const checkNewerNeighbours = async (
   ports: Parameters<typeof visitCompletions>[0],

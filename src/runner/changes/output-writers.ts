@@ -14,8 +14,9 @@ export interface WriterSources {
   readonly visit: (visit: (found: FoundCompletion) => void) => Promise<void>;
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
   /**
-   * The most recent item to start a command that writes the path. Unlike the ledger, this includes
-   * killed attempts.
+   * Returns the item that most recently started a command with this `--makes` path. It comes from
+   * the path's own record file, and so includes killed attempts, which leave no result in the
+   * ledger.
    */
   readonly recordedWriter: (path: string) => Promise<string | undefined>;
 }

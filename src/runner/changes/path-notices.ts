@@ -1,7 +1,10 @@
 /**
- * Finds paths to warn about when a run reuses results, because changing them would not mark those
- * results as outdated. Inputs that cannot be compared are always reported. Undeclared output is
- * reported only if it changed after the job's last attempt.
+ * Finds the paths to warn about when a run reuses earlier results. A result becomes outdated if a
+ * path in its command line has changed since the command ran, but some paths escape that check.
+ * This module collects two lists for the warnings:
+ *
+ * - Possible inputs. The caller may report those that cannot be checked, such as wildcards.
+ * - Output that is not declared with `--makes` and has changed since the job's last attempt.
  */
 import type {
   DependenciesPort,
@@ -25,7 +28,11 @@ import type { JobPaths } from './rules/job-paths.ts';
  */
 const ITEMS_EXAMINED = 10;
 
-/** `view` is the first view of the run, or null for a dry run. */
+/**
+ * Returns the paths whose timestamps show when the job was created (`job`), when its last attempt
+ * ran (`logs`) and when this run started (`run`). `view` is the first view of the run, or null for
+ * a dry run.
+ */
 export const timeMarksOf = (
   directory: SharedDirectory,
   epoch: string,
@@ -62,8 +69,9 @@ export interface ExaminedPaths {
 }
 
 /**
- * Whether the path is only a prefix of output files. `tool -o out/{}` may write `out/a.bam`, in
- * which case `out/a` could be mistaken for a prefix of input files.
+ * Whether a nonexistent path is a prefix for output files rather than input files. For example,
+ * `tool -o out/a` may write `out/a.bam`. The files with that prefix (`similar`) count as output if
+ * they are all newer than the job.
  */
 const isPrefixOfOutput = async (
   { place, kind, similar = [] }: FoundPath,
@@ -96,8 +104,8 @@ export const examinePaths = async (
     [...new Map(undeclared.map((target) => [target.name, target])).values()].map(
       async ({ name, isNamedAgain }) => {
         const change = await outputs.changeOf(name);
-        // If the script mentions the target a second time, it may have renamed or removed the file
-        // itself.
+        // A removed file is not reported if the script mentions it again after redirecting to it,
+        // as in `cmd > tmp; mv tmp out`, because the script may have removed it.
         if (change === 'changed' || (change === 'removed' && !isNamedAgain && expectsAll))
           changed.push(name);
       },

@@ -40,7 +40,10 @@ export interface Comparison extends PathsNow {
    * All revisions (versions of the job's command). The last has the current command and programs.
    */
   readonly revisions: readonly RevisionRequest[];
-  /** The programs after `--setup`. Default: those of the last revision, completed by `withLastSetup`. */
+  /**
+   * The current digests of the command's programs, taken after `--setup` has run. If omitted, they
+   * come from the last revision and, for programs that the setup provides, from the newest results.
+   */
   readonly programs?: readonly Program[] | undefined;
   /**
    * For each shard, the last transaction whose completion records are compared. Defaults to the
@@ -90,7 +93,10 @@ export const isMarked = async (
   return names.some((name) => `${revisionsDirectory}/${name}` === layout[`${kind}Mark`](epoch));
 };
 
-/** `visit` may be called twice for the same completion record. */
+/**
+ * Calls `visit` for each finished attempt, with the paths that the attempt recorded. The same
+ * attempt may be visited twice.
+ */
 export const visitCompletions = async (
   ports: Ports,
   states: readonly ShardState[],
@@ -147,9 +153,10 @@ export const hasUnfinished = ({ items }: ShardState): boolean => {
 };
 
 /**
- * Adds the `--setup` programs that produced the newest results in the selection. They are omitted
- * if a different version was in use at the same time, since the setup may produce a separate build
- * on each host.
+ * Estimates the current programs without running `--setup`. In the revision's program list, those
+ * that the setup provides are replaced by the versions that the newest selected results used. If
+ * results with different versions overlap in time, the setup may produce a separate build on each
+ * host. No single version is then current, so its programs are left out.
  */
 const withLastSetup = async (
   ofRevision: readonly Program[],
@@ -219,7 +226,10 @@ class OtherCommands {
 
 export interface ComparedResults {
   readonly paths: JobPaths;
-  /** Contains only the items whose state cannot be derived from their revision alone. */
+  /**
+   * The files and programs that changed or are in doubt, by item. An item without an entry is
+   * outdated only if its revision's command or programs differ from the current ones.
+   */
   readonly verdicts: Map<string, RerunDecision>;
 }
 

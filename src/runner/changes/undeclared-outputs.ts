@@ -1,7 +1,10 @@
 /**
- * Warns about reused results whose commands may have written outside the output directory without
- * `--makes`. It covers two cases: a file that a command created is missing, or an input has
- * reverted to earlier content.
+ * Warns when a run reuses a result whose undeclared output (files written outside `{out}` without
+ * `--makes`) may no longer match it. There are two cases:
+ *
+ * - A file that the command created is missing.
+ * - An input was changed, processed and then changed back. Its original result is reused, but the
+ *   files on disk come from the changed version.
  */
 import type { CompletionRecord } from '../ledger/completions.ts';
 import { visitFinishedItems, type FoundCompletion } from '../ledger/finished-items.ts';
@@ -24,7 +27,9 @@ const isWritten = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
 
 /**
- * A command that stored no output and created no declared path most likely wrote somewhere else.
+ * Whether the attempt probably wrote files that `--makes` does not declare. Either a write was
+ * observed, or the command produced neither stored nor declared output, and so presumably wrote
+ * somewhere else.
  */
 export const hasUndeclaredOutput = (
   { paths = [], made = [] }: AttemptResult,
@@ -59,7 +64,10 @@ export class WrittenPaths {
     }
   };
 
-  /** Call this when all inputs are listed. */
+  /**
+   * Returns a warning about created files that are now missing, or null. Call this after the input
+   * scan, when the current selection is known.
+   */
   missingText(states: readonly ShardState[]): string | null {
     const gone = this.missing.filter(
       (each) => this.created.has(each.name) && isCurrentResult(states, each),

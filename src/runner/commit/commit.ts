@@ -10,19 +10,20 @@
  *    files.
  * 2. Commit: the ledger accepts the record. After a crash between here and step 6, the item is
  *    `committing`, and any master can repeat steps 3 to 7.
- * 3. Publish the record. From now on it may be visible.
+ * 3. Publish: write the record to results/, where readers can see it.
  * 4. Adopt: with --feedback, the files become items.
- * 5. Sync the records' names and the result tables, for many items at once.
+ * 5. Sync the records' directory entries and any `--results table` files, for many items at once.
  * 6. Finish: the ledger marks the item done. After a crash, `gc` removes the leftover stage.
  * 7. Discard the stage.
  *
- * Only step 1 needs the stage, so its directory entries are never synced. The exception is a record
- * too large for the ledger, which step 1 stages durably. Early builds of 0.1.0 stored the files in
- * step 3, so a master that repeats that step takes any missing file from the stage.
+ * Recovery does not need the stage, so its directory entries are not synced. The exception is a
+ * record too large for the ledger, which step 1 stores durably in the stage. Early builds of 0.1.0
+ * stored the files in step 3, so a master that repeats that step takes any missing file from the
+ * stage.
  *
- * A failure, or a success with neither output nor files, is a single ledger transaction that is
- * never replayed.
- * The output directory is therefore updated first:
+ * A failure, or a success with neither output nor files, takes a single ledger transaction. There
+ * is no `committing` state from which another master could resume, so the output directory is
+ * updated first:
  *
  * 1. Supersede: durably remove earlier records. After a crash, the item is still leased and runs
  *    again.
@@ -31,11 +32,13 @@
  * 4. Discard the stage.
  *
  * A failure record lists the attempt's files, but they never become items. A failure that will be
- * retried takes only steps 3 and 4. Lines cannot be removed from a result table, so an item that
- * may have such a line gets a newer record even if it produced no output or files.
+ * retried takes only steps 3 and 4. `--results table` files are append-only, so an earlier record
+ * there cannot be removed. If an item may have one, a newer record is written to override it, even
+ * if the attempt produced no output or files.
  *
- * `--touch` republishes a done item's record under a new token. The files are already stored, so
- * step 1 only verifies them, and step 2 reopens, claims and commits the item in one transaction.
+ * `--touch` republishes a done item's record under a new token, following the steps of a success.
+ * The files are already stored, so step 1 only verifies them, and step 2 reopens, claims and
+ * commits the item in one transaction.
  *
  * Guarantee: the ledger marks an item finished only once the matching state of the output directory
  * would survive a power loss. Data is never trusted after a failed fsync: a record is rewritten to
@@ -84,11 +87,14 @@ const INLINE_BYTES_MAX = 16 * 1024;
  */
 const UNFINISHED_MAX = 1_024;
 const UNFINISHED_MS_MAX = 20_000;
-/** The poll interval for the record of a committing item that this host does not see yet. */
+/**
+ * When taking over another master's commit, how often to check for its staged record, which may not
+ * be visible on this host yet.
+ */
 const REPLAY_PAUSE_MS = 100;
 /**
- * Stages are discarded in batches, which share the directory listings that find earlier attempts'
- * stages.
+ * Discarding a stage also lists its parent directory, to find the stages of earlier attempts. Up to
+ * this many stages are discarded concurrently, so that they share those listings.
  */
 const DISCARDS_TOGETHER = 256;
 
@@ -362,8 +368,9 @@ export class CommitPath {
   }
 
   /**
-   * Steps 1 and 2 of a failure. Called directly if the ledger itself failed the item. Resolves to
-   * false if `files` were lost to a disk error, in which case the command must run again.
+   * Steps 1 and 2 of a failure. Also called on its own for an item that the ledger has already
+   * marked as failed without an attempt. Resolves to false if `files` were lost to a disk error, in
+   * which case the command must run again.
    */
   async publishFailure(
     attempt: CommittableAttempt,
@@ -384,8 +391,8 @@ export class CommitPath {
     } catch (error) {
       if (!isChangedOutput(error)) this.#tolerateLostOutput(error);
       if (!isChangedOutput(error) && files.length > 0) return false;
-      // Without the stage, the record still holds the beginning of the output and marks it as
-      // truncated.
+      // The staged files are unusable, so publish a record without them. It still holds the
+      // beginning of each output stream, marked as truncated.
       await publish(await this.#partsOf({ ...attempt, hasStage: false }, { ...about, files: [] }));
     }
     return true;
@@ -478,7 +485,9 @@ export class CommitPath {
   async #getsRecord({ lease, needsRecord }: CommittableAttempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;
-    // Detect a rerun: it resets the attempt count to 1, while tokens keep increasing.
+    // A rerun item may have an earlier record in a result table, which needs overriding. A rerun
+    // resets the attempt count to 1 while tokens keep increasing, so its token exceeds its attempt
+    // count.
     const wasGrantedBefore =
       lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
     return withRetry(

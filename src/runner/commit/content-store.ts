@@ -77,8 +77,8 @@ export class ContentStore {
     content: ContentName,
     timeoutMs: number,
   ): Promise<Found> {
-    // Refresh the name cache. A stale entry may point to a file that `gc` removed but that an
-    // export still links to.
+    // Refresh the client's cache of directory entries. Otherwise a file that `gc` removed could
+    // still appear to exist, if a hard link in an export keeps its inode alive.
     await this.#files.renewNames?.(parentOf(target));
     let stored: Attributes | undefined;
     const found = await this.#verify(target, content, timeoutMs, (seen) => (stored = seen));
@@ -156,8 +156,8 @@ export class ContentStore {
   }
 
   /**
-   * Reported as an error of this master only, because the cause may be this host's user or
-   * credentials.
+   * The error for an unreadable file. It is an E_STORE of this master rather than a report of
+   * damaged data, because the cause may be this host's user or credentials.
    */
   #unreadable(target: string, { text, errno }: ContentRefusal): FlockstepError {
     const path = this.#files.hostPath(target);

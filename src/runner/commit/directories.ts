@@ -12,7 +12,10 @@ export class Directories {
   readonly #files: OutputFiles;
   readonly #made = new Map<string, Promise<void>>();
   readonly #changed = new Set<string>();
-  /** A caller never joins a running sync, which may have begun before the caller's change. */
+  /**
+   * Combines concurrent `sync` calls. A call made during a sync waits for the next one, because the
+   * running sync may not include the caller's change.
+   */
   readonly #syncs = new Batcher(() => this.#syncChanged());
 
   constructor(files: OutputFiles) {

@@ -24,7 +24,8 @@ import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const ANY_SIZE = Number.MAX_SAFE_INTEGER;
 /**
- * Syncs are served in order, so this bounds how many can queue ahead of another worker's result.
+ * The maximum number of concurrent fsyncs for one attempt. They share a queue with those of other
+ * attempts, which an attempt with many files would otherwise hold up.
  */
 const SYNCS_AT_ONCE = 32;
 

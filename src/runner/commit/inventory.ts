@@ -105,8 +105,8 @@ const contentOf = async (
 };
 
 /**
- * Moves {out} out of the staging directory with one rename, because storing each file could take
- * arbitrarily long.
+ * Preserves an {out} directory that has too many entries to list in a result. It is moved to
+ * failures/ with one rename, because storing each file could take arbitrarily long.
  */
 const keepUnlisted = async (
   files: OutputFiles,
@@ -152,8 +152,9 @@ export const takeInventory = async (
       attempt,
       `the names in {out} exceed ${RESULT_NAMES_BYTES_MAX} bytes`,
     );
-  // Sync before hashing, because a write through a memory map updates the file's times only if the
-  // page is clean. Sync errors are reported later, when the files are stored.
+  // Sync before hashing, so that any later write can be detected from the file's timestamps. A
+  // write through a memory map updates them only if the page was clean, which it is after a sync.
+  // Sync errors are reported later, when the files are stored.
   const regular = entries.filter(({ kind }) => kind === 'file');
   await attempt.hashed.sync(regular.map((entry) => pathOfFile(out, nameOf(entry))));
   const found = await mapConcurrently(entries, files.lanes?.() ?? 1, async (entry) => {

@@ -1,13 +1,14 @@
 /**
- * Stores each record in its own file: `results/<2 hex>/<item>.json` or
+ * Stores each result record in its own file: `results/<2 hex>/<item>.json` or
  * `failures/<2 hex>/<item>.json`.
  *
  * Guarantee: an older attempt does not replace a newer one, and a replaced result moves to
- * `history/`. A record's data is synced when `put` resolves, and its name after the next sync of
- * `directories`.
+ * `history/`. A record's data is durable when `put` resolves, and its directory entry after the
+ * next `Directories.sync`.
  *
- * Limits: a reader may see a partially written record. Also, a master that stalls between its check
- * and its rename may replace a newer record; `verify` reports this.
+ * Limits: a reader may see a partially written record. Also, checking the existing record and
+ * replacing it are separate steps, so a master that stalls between them may replace a newer record;
+ * `verify` reports this.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import type { OutputFiles } from '../../base/ports/output-files.ts';

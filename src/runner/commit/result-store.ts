@@ -1,6 +1,8 @@
 /**
- * Implements the commit path's operations on the output directory, over real or simulated files.
- * commit.ts describes the order of the calls. A stage is an attempt's private staging directory.
+ * Stores results in the output directory, over real or simulated files. commit.ts describes the
+ * order of the calls. A command writes to its attempt's private staging directory (its stage). From
+ * there, its files go into `files/`, and a JSON record that describes the result is published in
+ * `results/` or `failures/`.
  *
  * Guarantee: every call is idempotent, so any master may repeat it after an error or crash. A
  * record is never committed or visible before the files that it references. However, `files/` may
@@ -70,8 +72,8 @@ export class ResultStore implements ResultPort {
   readonly #stage: StagingArea;
   readonly #directories: Directories;
   /**
-   * Separate from `#directories`, so that a commit waits only for the directories under `files/` to
-   * be synced.
+   * Tracks the directories under `files/` that need an fsync. It is separate from `#directories`,
+   * so that a commit does not also wait for `results/` and `failures/` to be synced.
    */
   readonly #contentNames: Directories;
   readonly #contents: ContentStore;
@@ -193,8 +195,8 @@ export class ResultStore implements ResultPort {
     if (isFaultInjected('table-synced-last'))
       return this.#directories.sync().then(() => this.#tables?.results.sync());
     if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();
-    // Sync the directories last, because the table switches to a new file if its previous sync
-    // failed.
+    // Sync the directories after the table. If an earlier fsync failed, syncing the table creates a
+    // new file, whose directory entry must become durable too.
     await this.#directories.sync();
   }
 
@@ -306,8 +308,9 @@ export class ResultStore implements ResultPort {
     if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
-    // A failure record may omit long output that is still in the stage, which must then be saved
-    // separately.
+    // Note that the stage's long output streams need not be saved when it is discarded. A failure
+    // record that references no files is the exception: it may have omitted streams that are still
+    // in the stage.
     if (hasContents || directory === 'results') this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(directory, result, record);
     // Remove any record file left by an earlier run that did not use `--results table`.

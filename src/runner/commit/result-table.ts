@@ -1,11 +1,11 @@
 /**
- * Appends records as lines to a few shared files (`--results table`):
+ * Implements `--results table`, which appends result records as lines to a few shared files:
  * `<directory>/<job>-<16 hex>.jsonl`.
  *
- * Guarantee: when `sync` resolves, every line whose `append` had resolved before the call is in a
- * file whose fsync has never failed. That file's name is durable after the next sync of
- * `directories`. Files may also contain partial or duplicate lines, because records are rewritten
- * after a crash or error.
+ * Guarantee: `sync` makes all previously appended lines durable. A file whose fsync has failed is
+ * not trusted, so its unsynced lines are rewritten to a new file. A new file's directory entry is
+ * durable after the next `Directories.sync`. Files may contain partial or duplicate lines, because
+ * records are rewritten after a crash or error.
  */
 import { invariant } from '../../base/errors/assert.ts';
 import type { AppendOnlyFile, OutputFiles } from '../../base/ports/output-files.ts';
@@ -28,11 +28,14 @@ export class ResultTable {
   readonly #epoch: string;
   readonly #queue = new SerialQueue();
   /**
-   * Waiting lines share one write. Their attempts then finish in the same iteration of the master's
-   * loop, so one state update notifies the other masters of all of them.
+   * Combines concurrent appends into one write. Their attempts then also finish together, so the
+   * master can report them all to its peers in a single status update.
    */
   readonly #lines = new Batcher<Uint8Array>((_, lines) => this.#write(Buffer.concat(lines)));
-  /** Invariant: an open file holds all of `#unsynced`. */
+  /**
+   * The file being appended to. If it is not null, every line in `#unsynced` has been written to
+   * it.
+   */
   #file: AppendOnlyFile | null = null;
   #fileBytes = 0;
   #unsynced: Uint8Array[] = [];

@@ -20,7 +20,10 @@ export const lostOutput = (failedSync: FlockstepError): FlockstepError =>
     cause: failedSync,
   });
 
-/** A worker could not write the long output of a command, which is not kept anywhere else. */
+/**
+ * A worker failed to write a command's long stdout or stderr to the staging directory. There is no
+ * other copy of that output.
+ */
 export const lostSpool = (item: string, errno: string): FlockstepError =>
   new FlockstepError('E_STORE', `cannot write the output of item ${item} to disk: ${errno}`, {
     details: { syncErrno: errno } satisfies DeclaredDetails,

@@ -147,12 +147,12 @@ export class StagingArea {
   }
 
   /**
-   * Returns false if the stage has been removed since its creation.
+   * Returns false if the stage has been removed since its creation, even if it was then recreated.
    *
    * This checks a marker file rather than the inode number, which a new directory may reuse and
-   * FUSE may change. The marker is next to {out}, because a command may replace {out} itself. Each
-   * attempt has its own marker, because `rm -r` might reach a shared one long after removing a
-   * running command's files.
+   * FUSE may change. The marker is next to {out}, because a command may replace {out} itself. One
+   * marker for all attempts would not be enough: a slow `rm -r` could delete an attempt's files
+   * long before it deleted that marker.
    */
   isIntact(item: string, token: number): Promise<boolean> {
     return this.#files.stillExists(markerFileIn(this.#layout.attempt(item, token)));
@@ -224,8 +224,9 @@ export class StagingArea {
     const known = this.#knownOf(result.item, result.token);
     const sealFile = async (file: StagedFile): Promise<void> => {
       try {
-        // Copying cannot rescue a file whose fsync failed: the kernel may have dropped the
-        // unwritten pages, even before the file was first hashed.
+        // If fsync fails, report the output as lost. Retrying with a copy would be unsafe: the
+        // kernel may have dropped the unwritten pages before the file was hashed, so even a
+        // matching digest proves nothing.
         const [error] = await known.hashed.sync([file.path]);
         if (error !== undefined) throw isFailedSync(error) ? lostOutput(error) : error;
         // Verify after the sync, so that the durable bytes are known to match the record.

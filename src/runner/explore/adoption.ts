@@ -1,16 +1,20 @@
 /**
- * Adds the inputs that an exploration has kept to the ledger as items. Kept inputs are first
- * recorded in the coverage log, which all masters share.
+ * Adds ("adopts") the inputs that an exploration has kept to the ledger as items. Kept inputs are
+ * first recorded in the coverage log, which all masters share.
  *
  * To add an item, a master must first read the transactions of the item's shard. If every master
- * added all the children that it finds, each would read every transaction in the job. A busy master
- * therefore adds only the children that belong to shards it owns, and defers the rest. The root
- * master adds everything that appears in the coverage log.
+ * added all the children that it finds, each would read every transaction in the job. Each shard is
+ * therefore assigned to one master, its owner. A busy master adds only the children that belong to
+ * its own shards, and defers the rest. The root master adds everything that appears in the coverage
+ * log.
  *
- * The root master can take seconds to do so. A master that has no top-priority item to run
- * therefore also adds a child that reaches a new edge, provided that it has few unread transactions
- * in the child's shard. This bounds the reads per child for any number of masters, and no worker
- * waits for a long log to be read.
+ * The root master can take seconds to do so, which would delay promising inputs. A master therefore
+ * adds a child to another master's shard at once if all of these hold:
+ *
+ * - The child reaches a new edge.
+ * - The master has no other top-priority item to run.
+ * - It has few unread transactions in that shard. This bounds the reads per child for any number of
+ *   masters, and no worker waits for a long log to be read.
  *
  * Guarantee: a master adds its deferred items before it goes idle or leaves, so job completion
  * never depends on how far the root master has read. If a master is lost, the root master reads
@@ -56,7 +60,10 @@ export class Adoption {
     return this.#add(itemsOf(inputs));
   }
 
-  /** Adds the files of this master's own log entry as items, now or with a later flush. */
+  /**
+   * Takes the inputs that this master has just written to the coverage log. Each is either added to
+   * the ledger now, or deferred until `flushIfDue`.
+   */
   addOrDefer(inputs: readonly KeptInput[]): Promise<void> {
     if (this.#isUrgent) return this.addAll(inputs);
     const { ledger } = this.#context;

@@ -16,7 +16,10 @@ import { highestNumber, TRANSACTION_NAME } from '../../base/records/segment.ts';
 import { entryPath, startsSegment } from './log.ts';
 import { CoverageMap } from './rules/coverage-map.ts';
 
-/** The digests of the kept files and their reports, each with the paths of its copies in the output. */
+/**
+ * Maps the digest of each kept input and crash report to the paths of its copies in the output
+ * directory, such as `corpus/<digest>`.
+ */
 export type KeptFiles = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface CoverageAudit {

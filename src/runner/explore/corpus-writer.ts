@@ -1,21 +1,21 @@
 /**
- * Adds measured files to an exploration's corpus: first to the coverage log (the shared record of
- * kept inputs, see log.ts), then to the ledger. A feature is one bit of the coverage map.
+ * Adds files whose coverage has been measured to an exploration's corpus: first to the coverage log
+ * (the shared record of kept inputs, see log.ts), then to the ledger. A feature is one bit of the
+ * coverage map.
  *
  * 1. Evaluate the files against this master's copy of the map. Most are discarded here.
  * 2. Read the newest log entries, and evaluate again. Nothing has been written so far.
  * 3. Durably store the kept files and crash reports. If the master dies now, they stay
  *    unreferenced.
  * 4. Append a log entry with the files and their features. If the master dies now, the entry's
- *    files
- *    are not items yet.
+ *    files are not items yet.
  * 5. Add the items, and publish the files in directories such as `corpus/`. If the master dies now,
  *    the parent input is still leased, so it runs again.
  *
  * If another master takes the entry number first in step 4, steps 2 to 4 are repeated. A master
  * finishes step 5 before writing its next entry, so only its last entry can be incomplete. Once it
  * has left the view, the others repeat step 5 for that entry. adoption.ts explains which master
- * adds items in other masters' shards.
+ * adds each item to the ledger.
  *
  * Guarantee: every feature in the map belongs to a stored file that is or will become an item, and
  * no two entries claim the same feature or finding as new.
@@ -45,8 +45,8 @@ import {
 } from './rules/evaluate.ts';
 
 /**
- * When few items are pending, children that merely combine known features in a new way are kept
- * too, so that the workers stay busy. That threshold is called the reserve. It defaults to two
+ * The reserve is the number of pending items needed to keep the workers busy. Below that number, a
+ * child is kept even if it merely combines known features in a new way. The reserve defaults to two
  * items per worker, but at least this many.
  */
 const RESERVE_MIN = 64;
@@ -122,8 +122,10 @@ export class CorpusWriter {
   }
 
   /**
-   * The candidates that would join the corpus now, plus the corpus files being remeasured. A newer
-   * map never admits additional candidates, except to fill the reserve.
+   * Predicts which candidates `keep` would add to the corpus, without storing them. The result also
+   * includes corpus files that are being remeasured with a new build. Coverage only grows, so a
+   * candidate rejected here would also be rejected later, unless it is then needed to fill the
+   * reserve.
    */
   async chosenForCorpus(candidates: readonly LocalCandidate[]): Promise<LocalCandidate[]> {
     const choose = (): LocalCandidate[] => {
@@ -153,8 +155,8 @@ export class CorpusWriter {
   }
 
   /**
-   * Appends an entry without files. This records the discard counts, and guarantees that all
-   * earlier entries have been read.
+   * Appends an entry that has no files, only `marks` and the counts of discarded files. An append
+   * succeeds only at the end of the log, so this master has read all earlier entries afterwards.
    */
   mark(marks: Marks = {}): Promise<void> {
     return this.#queue.run(async () => {
@@ -182,7 +184,8 @@ export class CorpusWriter {
     // Counts from other masters may be stale, so also refill the reserve when nothing can be
     // claimed. Otherwise the campaign could end prematurely.
     const isLow = ledger.counts().pending < reserve || !ledger.claims.has('any');
-    // Refill the whole reserve at once, so that it takes few log entries.
+    // Allow a whole reserve's worth of extra children rather than just the shortfall, so that
+    // refills, each of which costs a log entry, are infrequent.
     return { keep: explore.keep, reserveRoom: isLow ? reserve : 0 };
   }
 

@@ -3,8 +3,9 @@
  * this host, passes them to corpus-writer.ts, follows the coverage log (the shared record of kept
  * inputs), and decides when the campaign ends.
  *
- * Every kept file is selected in all later runs, whatever their seeds. Its coverage is already in
- * the map, so it would never be rediscovered.
+ * Each run selects all previously kept files, even if it is given different seeds. A file that was
+ * left out could never be rediscovered, because its coverage is already in the map and would not
+ * count as new.
  */
 import type { Lease } from '../ledger/ledger.ts';
 import type { LocalFile, MeasuredFile, Unmeasured } from '../../base/ports/children.ts';
@@ -205,9 +206,10 @@ export class Explorer {
   }
 
   /**
-   * Reruns stored findings: all of them for a new build, and otherwise those not yet assigned to a
-   * bug or examined with this build. This precedes remeasuring the corpus, because the crashes
-   * establish each bug's current source location.
+   * Runs the stored findings again. With a new coverage build, that means all of them; otherwise
+   * only those not yet assigned to a bug or examined with this build. Call this before remeasuring
+   * the corpus, so that each known bug has its new source location before further crashes are
+   * matched against it. Resolves to false if some could not be measured.
    */
   async #examineFindings(isNewBuild: boolean, last: number): Promise<boolean> {
     const { epoch, explore } = this.#context;
@@ -308,7 +310,8 @@ export class Explorer {
     const crash =
       explore.coverage === null && !isCutShort(result) ? crashOf(result, hasCrashed) : null;
     const path = assignment.environment['FLOCKSTEP_INPUT'] ?? '';
-    // A seed that crashes or hangs has already been counted, even if it was not kept.
+    // Measure the input along with its children, unless it has been measured before. That is the
+    // case if it was kept, or if it is a seed already known to crash or hang.
     const isNew =
       lease.rank !== RANKS.failingSeed && !corpusWriter.map.hasContent(lease.content ?? lease.item);
     const input = isNew || crash !== null ? { name: lease.name ?? lease.item, path } : null;
@@ -371,8 +374,9 @@ export class Explorer {
     if (!corpusWriter.isOpen) await corpusWriter.refresh();
     const name = `${source}-${++this.#batches}`;
     const { map } = corpusWriter;
-    // A fuzzer may report a crash for content that previously ran successfully, so such files are
-    // skipped only if they already belong to a bug.
+    // Imports with known content are normally skipped. But a fuzzer may report a crash
+    // (`suspected`) for content that previously ran successfully, so such files are skipped only if
+    // they already belong to a bug.
     const hasSuspected = files.some(({ suspected }) => suspected !== undefined);
     const isKnown = (id: string): boolean =>
       source === 'import' && (hasSuspected ? map.bugOf(id) !== undefined : map.hasContent(id));
@@ -411,9 +415,9 @@ export class Explorer {
       const failure = await this.#sanitizing.keep(batch, candidates);
       if (failure !== null) return failure;
     }
-    // An evicted master may still have appended a log entry after the view changed, and a file of
-    // this batch may have been discarded because that entry has the same coverage. Ensure that the
-    // files of that entry become items.
+    // An evicted master can still append to the coverage log, but cannot add its files to the
+    // ledger. Add them on its behalf. Otherwise their coverage could go unexplored, because files
+    // in this batch with the same coverage were discarded as duplicates.
     if (this.#members !== null) await this.#corpusWriter.finishOthers(this.#members);
     if (this.end !== null) this.#context.stop();
     return null;
@@ -499,7 +503,10 @@ export class Explorer {
       .catch(fatal);
   }
 
-  /** Call this when the master has no work left: reports what it has discarded. */
+  /**
+   * Writes the final counts of discarded children to the coverage log, and prints the closing
+   * warnings. Call this when the master has no work left.
+   */
   async report(): Promise<void> {
     this.drain();
     this.#notices.report();

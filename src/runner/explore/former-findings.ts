@@ -16,11 +16,12 @@ interface Run {
 }
 
 /**
- * Returns the findings to run again. With `isNewBuild`, that is all of them, even fixed ones,
- * because a regression may be visible only to the sanitizer build. Otherwise it returns:
- * - findings from format 4, which did not group them into bugs
+ * Returns the findings to run again. With `isNewBuild`, that is all of them. Even fixed ones are
+ * included, because a regression may be visible only to the sanitizer build. Otherwise it returns:
+ * - findings from job format 4, which did not group them into bugs
  * - crashes that have not been examined with this build
- * - once more per build, the inputs of a bug whose cause is imprecise (`isCoarse`)
+ * - the inputs of bugs whose recorded cause is imprecise (`isCoarse`), which get one extra
+ *   examination per build
  */
 export const formerFindings = async (
   entries: AsyncIterable<CoverageEntry>,

@@ -1,13 +1,15 @@
 /**
  * The coverage log of an exploration: a sequence of numbered, immutable entries, each listing kept
- * files and their new coverage. The job has a single log, separate from the sharded ledger. One
- * atomic link therefore decides which master found new coverage first, and masters can follow the
- * map without reading each other's claims and results.
+ * files and their new coverage. A master appends by hard-linking a file to the next number, which
+ * only one master can do. The job has a single log, so this decides who found new coverage first.
+ * The log is separate from the ledger, so masters can follow the coverage map without reading each
+ * other's claims and results.
  *
  * Entries are grouped into directories called segments. A segment's first entry includes a snapshot
  * of the preceding state, so a starting master reads at most one segment. Entries are never
- * removed. Each segment's directory is created before the last entry of the previous segment, so
- * readers never look up a missing name, which their client could cache [P-2].
+ * removed. Each segment's directory is created before the last entry of the previous segment.
+ * Readers therefore never look it up before it exists, which could make their client cache it as
+ * missing [P-2].
  */
 import { pacer } from '../../base/async/pacer.ts';
 import {
@@ -93,7 +95,10 @@ export async function* entriesOf(
   }
 }
 
-/** The last entry has the totals of the campaign. The cost does not depend on the log's length. */
+/**
+ * Reads only the newest entry, which has the totals of the whole campaign. Returns null if the log
+ * is empty.
+ */
 export const readLastCoverageEntry = async (
   ports: ReadPorts,
   epoch: string,

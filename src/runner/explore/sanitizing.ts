@@ -42,8 +42,9 @@ export class Sanitizing {
       const found =
         unseen.length === 0 ? undefined : await this.#children.sanitize?.(batch, unseen);
       if (found !== undefined && 'failed' in found) return found;
-      // Drop the files that were not chosen. The corpus writer accepts more files when few items
-      // are pending, so it might otherwise keep one of them now, without a sanitizer check.
+      // Drop the files that were not chosen, and so were not checked. `CorpusWriter.keep` evaluates
+      // its candidates again, and accepts more of them if few items are pending by then. It could
+      // otherwise keep an unchecked file.
       const isChosen = new Set(chosen);
       const isLeftOut = (each: LocalCandidate): boolean =>
         !isChosen.has(each) && !each.finding && ['child', 'import', 'seed'].includes(each.source);

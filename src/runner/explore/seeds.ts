@@ -1,7 +1,7 @@
 /**
  * Measures seeds with the coverage build before they are executed. Any item without a `rank` (its
- * scheduling priority, where 0 runs first) counts as a seed, however it was added. The master that
- * owns a shard processes its seeds in batches:
+ * scheduling priority, where 0 runs first) counts as a seed, however it was added. Each shard is
+ * assigned to one master, its owner, which processes the shard's seeds in batches:
  *
  * 1. Measure each seed on this host. This writes no shared state.
  * 2. Keep it if it has new coverage or is a finding. If the master dies now, the shard's next owner
@@ -36,8 +36,8 @@ import { RANKS } from './rules/evaluate.ts';
  */
 const IN_ORDER_MS = 10_000;
 /**
- * When no master has seeds to measure, claims may still be held back for the input scan or for a
- * peer's report. This limits that wait.
+ * Even when no seeds are being measured, a master delays its first claim until the input scan is
+ * complete and its peers have reported their status. After this long, it starts claiming anyway.
  */
 const IDLE_MS_MAX = 60_000;
 /**
@@ -84,13 +84,14 @@ export class Seeds {
   #waiting: NewItem[] = [];
   readonly #unmeasurable = new Set<string>();
   /**
-   * The digests of the seeds that have top priority. A duplicate under another name does not get it
-   * again.
+   * The digests of the seeds that were given top priority. If several seeds have the same content,
+   * only the first gets that priority.
    */
   readonly #first = new Set<string>();
   /**
-   * The view and log positions at the last search, if it found no seeds. Null if there may be seeds
-   * to measure.
+   * Set if the last search found no seeds, so that it is not repeated until the ledger changes.
+   * `state` identifies the view and the last transaction of each shard that was searched. Null if
+   * there may be seeds to measure.
    */
   #searched: { readonly state: string; readonly atMs: number } | null = null;
   #waitingSinceMs: number | null = null;
@@ -141,7 +142,8 @@ export class Seeds {
     const { clock, workers, isListed } = this.#context;
     const waitedMs = clock.now() - (this.#waitingSinceMs ??= clock.now());
     const isInOrder = waitedMs < IN_ORDER_MS;
-    // The inputs reach the shards one after another, so a smaller seed may be missing until all are listed.
+    // Wait for the input scan to finish, so that seeds can be measured smallest first. Until then,
+    // the smallest may not be in the ledger yet.
     if (this.holdsClaims && isInOrder && this.#isRoot && !isListed()) return null;
     const room = this.holdsClaims && !isInOrder ? Math.max(1, workers) : 1;
     const started: Promise<void>[] = [];
@@ -203,8 +205,8 @@ export class Seeds {
       for (const index of [leased, pending])
         for (const item of index) {
           const state = items.get(item);
-          // Pending items are ordered by rank, and unranked ones count as rank 0, so no seed
-          // follows a higher rank.
+          // Pending items are sorted by rank, with unranked ones sorted as rank 0. The search can
+          // therefore stop at the first item with a higher rank.
           const isPastSeeds = index === pending && (state?.rank ?? 0) > 0;
           if (isPastSeeds || found.length >= SEARCH_SEEDS_MAX) break;
           const isLeftOut = this.#unmeasurable.has(item) || taken.has(item);

@@ -33,10 +33,11 @@ import type { LedgerOptions, LedgerView } from './types.ts';
 
 /**
  * Which items to claim:
+ * - `any`: all items except those that must run alone
  * - `alone`: items that must run alone
- * - `trial`: items that will have an attempt left after this one
+ * - `trial`: items that can still be retried if this attempt fails
  * - `too-large`: items that fit on no host, which are claimed in order to fail them
- * - `retry`: only items that have failed before, which lets them overtake the others
+ * - `retry`: only items that have failed before, so that they run ahead of new items
  */
 export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large' | 'retry';
 
@@ -73,9 +74,9 @@ const LONG_SEARCH_MS = 5;
 /** How often a master that prioritizes retries polls other masters' shards for them. */
 const RETRY_POLL_MS = 1_000;
 /**
- * A master waits this multiple of a failed attempt's duration before retrying the item itself.
- * Other masters can take the retry only when one of their commands finishes, and a faulty host must
- * not use up the item's attempts in the meantime.
+ * After a failure, a master leaves the retry to other masters for this multiple of the failed
+ * attempt's duration. They need that time to finish a command and free a worker. Without the wait,
+ * a faulty host could use up all the item's attempts.
  */
 const RETRY_WAIT_DURATIONS = 10;
 
@@ -91,14 +92,17 @@ export class Claims {
   readonly health = new HostHealth();
   readonly waits: RetryWaits;
   limits: ClaimLimits | null = null;
-  /** See `WorkerPool.wants`. */
+  /** If set, only items whose keys satisfy this predicate are claimed. See `WorkerPool.wants`. */
   wants: ((item: string) => boolean) | null = null;
   /** For each filter, the time before which an unsuccessful search is not repeated. */
   private readonly noneUntilMs = new Map<ClaimFilter, number>();
   private readonly context: ClaimContext;
   /** In a large view, the shard in which this master claims while its preferred ones have no item. */
   private helped: ShardLog | null = null;
-  /** When this master started waiting for its turn to help with another shard. */
+  /**
+   * When this master found that it could help with another shard. In a large view, helpers wait for
+   * different lengths of time, so that they do not all read a shard and compete for a few items.
+   */
   private waitingSinceMs: number | null = null;
   /** How many times this master has switched shards since it last obtained a lease. */
   private misses = 0;
@@ -130,8 +134,9 @@ export class Claims {
   }
 
   /**
-   * Records a failure on this master immediately. If failures were counted only when written, a
-   * delayed batch of them would look consecutive even with successes in between.
+   * Counts a failure towards this master's failure streak without waiting for the ledger write.
+   * Writes can be delayed and batched, which would make failures look consecutive even if there
+   * were successes in between.
    */
   recordFailure(
     name: string,
@@ -168,7 +173,10 @@ export class Claims {
     return filter === 'retry' ? this.retries.narrow(isWanted) : isWanted;
   }
 
-  /** Zero in a large view, where masters do not poll for each other's retries. */
+  /**
+   * How long to leave a retry to other masters, as a multiple of the failed attempt's duration.
+   * Zero in a large view, where masters do not poll for each other's retries.
+   */
   private get retryWaitDurations(): number {
     return this.isLargeView ? 0 : RETRY_WAIT_DURATIONS;
   }
@@ -202,8 +210,9 @@ export class Claims {
   }
 
   /**
-   * The shards with a few unread transactions, which may contain retries that another master has
-   * left to its peers (rules/host-health.ts).
+   * The shards to refresh in search of retries, since a master on which an item failed leaves the
+   * retry to its peers (rules/host-health.ts). Only shards with few unread transactions are
+   * included.
    */
   private shardsToPoll(): ShardLog[] {
     const { owners, clock } = this.context;
@@ -386,7 +395,9 @@ export class Claims {
     }
     const isEmptied = (): boolean => this.isLargeView && owners.hintOf(log)?.hasPending === false;
     const number = owners.hintOf(log)?.number ?? 0;
-    // Wait for a position that is known to exist, or a stale listing would cause a busy loop.
+    // If the owner has reported a newer transaction, wait until it is visible. A plain refresh
+    // could miss it because of a stale directory listing, and the caller would then retry in a busy
+    // loop.
     if (number > log.state.number) await log.readUntil(number, isEmptied);
     else await log.refresh();
     this.waitingSinceMs = null;

@@ -17,8 +17,9 @@ export const isBatchable = (
   request: LedgerRequest,
   { batchesFailures: failuresWait = false }: Pick<LedgerOptions, 'batchesFailures'>,
 ): boolean => {
-  // Never delay an exploration's children (the items with a `rank`), because a worker waits for
-  // them.
+  // An addition may be delayed only if its items are the output of commands (`adopted`), as with
+  // --feedback. An exploration's children, which have a priority (`rank`), are never delayed,
+  // because a worker waits for them.
   if (request.kind === 'add')
     return request.items.every(({ adopted, rank }) => adopted && rank === undefined);
   if (request.kind === 'fail') return failuresWait;
@@ -36,7 +37,10 @@ export class CommitBatch {
     this.#waitMs = waitMs;
   }
 
-  /** Waits for the batching delay. The first delay that expires ends all the others. */
+  /**
+   * Waits for the batching delay. When the delay of any waiting caller expires, all of them resume,
+   * so that their requests are written together.
+   */
   async wait(): Promise<void> {
     const waitMs = this.#waitMs();
     if (waitMs === 0) return;

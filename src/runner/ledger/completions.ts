@@ -95,9 +95,10 @@ export interface CompletionsQuery {
   /** Transactions that the reader has read already. */
   readonly isKnown?: (number: number) => boolean;
   /**
-   * How to verify a transaction that a byte search shows to be irrelevant. By default, it is
-   * skipped unchecked. 'digest' detects any corruption. 'everything' also parses it, which detects
-   * a record that was invalid when written.
+   * For speed, a transaction is not parsed if a substring search shows that it has no wanted
+   * record. This sets how such a transaction is checked for damage. By default, it is not checked.
+   * 'digest' verifies its digest, which detects any corruption. 'everything' also parses it, which
+   * detects a record that was invalid when written.
    */
   readonly checks?: 'digest' | 'everything';
   /** Receives the error of a damaged file, which is then skipped. */
@@ -125,7 +126,8 @@ const ROLL_BYTES_MAX = 1024;
 const isIrrelevant = (bytes: Buffer, { mentioning }: CompletionsQuery): boolean => {
   const end = bytes.toString('latin1', Math.max(0, bytes.length - ROLL_BYTES_MAX));
   if (end.includes('"roll"') || !/"digest":"[0-9a-f]{64}"\}\n$/.test(end)) return false;
-  // Try 'Status' first, because a search is several times faster if its first letter is rare.
+  // Every completion record contains 'exitStatus'. Search for 'Status' first, because a search is
+  // several times faster if its first letter is rare.
   if (!bytes.includes('Status') || !bytes.includes('exitStatus')) return true;
   // An inline result is JSON stored inside a JSON string, so its text is escaped twice.
   const texts = mentioning?.map(escaped).flatMap((text) => [text, escaped(text)]);

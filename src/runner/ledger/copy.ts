@@ -52,9 +52,10 @@ export const ledgerCopy = (
   const writer = { incarnation: DRY_RUN_ID, view, members: [DRY_RUN_ID], selection };
   for (const state of states) {
     applyRequest(state, writer, { kind: 'fence' });
-    // Like a real run, first finish the interrupted commits of outdated items, so that `--rerun`
-    // applies to them. Leave the other commits unfinished, because they hold the only list of their
-    // unpublished files.
+    // An interrupted run can leave items in the `committing` state: their results are accepted but
+    // may not be published yet. Like a real run, mark the outdated ones as done, so that `--rerun`
+    // applies to them. Leave the others as they are, because that state holds the only list of
+    // their unpublished files.
     for (const item of Array.from(state.committing)) {
       const known = state.items.get(item);
       if (known !== undefined && isOutdated(item, known, rule))

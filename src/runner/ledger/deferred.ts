@@ -26,9 +26,10 @@ const wasOpened = (directory: SharedDirectory, { incarnation }: Job): boolean =>
 };
 
 /**
- * True if the shards have not all been created yet. They are created before the first transaction,
- * and before the request log entry that opens the ledger. Once either exists, a missing shard is
- * lost or not yet visible, and must not be treated as empty.
+ * Whether the job's deferred ledger has yet to be created, so that missing shards can be treated as
+ * empty. All shards are created before the first transaction is written, and before the request log
+ * records that the ledger is in use. If either has happened, this returns false: a missing shard is
+ * then lost or not yet visible.
  */
 export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise<boolean> => {
   if (!isLedgerDeferred(job)) return false;
@@ -42,15 +43,17 @@ export const lacksLedger = async (directory: SharedDirectory, job: Job): Promise
 };
 
 /**
- * Creates the missing shards. Each is renamed into place together with its first segment (a
- * directory of transactions), which fails if the shard exists. With mkdir, a stalled master could
- * recreate a segment that compaction had removed [P-132].
+ * Creates the missing shards. Each is built under a temporary name, together with its first segment
+ * (a directory of transactions), and then renamed into place. The rename fails if the shard exists.
+ * Creating the directories in place would be unsafe: a stalled master could recreate a first
+ * segment that compaction had since removed [P-132].
  */
 export const createShards = async (
   { directory, random }: Pick<LedgerPorts, 'directory' | 'random'>,
   job: Job,
 ): Promise<void> => {
-  // A purge or a copy may have dropped the empty directory.
+  // The ledger directory is empty until now, so a scratch cleanup or a tool that copied the job may
+  // have dropped it.
   await directory.makeDirectory(layout.ledger(job.epoch));
   // Start at a random shard, so that concurrent members share the work.
   const first = Number.parseInt(random.hex(1), 16) % job.shards;
@@ -61,9 +64,11 @@ export const createShards = async (
     const segment = segmentName(1, job.incarnation);
     await directory.makeDirectory(`${draft}/${segment}`);
     if ((await directory.retire(draft, layout.shard(job.epoch, shard))) !== 'taken') continue;
-    // The rename may actually have succeeded, with its reply lost. This client's cache may then
-    // resolve the temporary name to the live shard, which must not be deleted. So rename the
-    // directory again before deleting it, because the server resolves the names in a rename.
+    // The shard already exists, so delete the temporary directory. However, this master's rename
+    // may actually have succeeded, with its reply lost. The client's cache could then still map the
+    // temporary name to the live shard, and deleting through that name would destroy the shard's
+    // first segment. Renaming again first prevents that, because the server resolves the source of
+    // a rename itself.
     await directory.move(draft, `${draft}-unused`);
     await directory.removeDirectory(`${draft}-unused/${segment}`);
     await directory.removeDirectory(`${draft}-unused`);

@@ -1,14 +1,16 @@
 /**
- * Follows a job's items as they finish, from outside the job. It writes nothing and takes no lock.
+ * Follows a job's items as they finish, without joining the job. It writes nothing and takes no
+ * lock.
  *
  * Guarantee: a consumer that applies all changes in order has the same finished items as the ledger
- * at the last poll. The follower's position consists of transaction numbers, so it stays valid
- * across compaction, views and runs. After resuming from a saved position, some changes may be
- * repeated.
+ * at the last poll. Each shard is a log of numbered transactions, and the follower's position
+ * consists of those numbers, so it stays valid across compaction, views and runs. After resuming
+ * from a saved position, some changes may be repeated.
  *
- * The first poll loads each shard's newest snapshot. Later polls cost one listing per shard, a few
- * job-level reads, and the new transactions. If an abandoned rerun restores an old result
- * (rules/retained.ts), older records are searched for its details.
+ * The first poll loads each shard's newest snapshot. Later polls cost one directory listing per
+ * shard, a few job-level reads, and the new transactions. There is one exception: if a requested
+ * rerun is abandoned, the item gets its old result back (rules/retained.ts), whose details must be
+ * found in the older part of the log.
  */
 import { latestView } from '../../coordinator/members/stored-view.ts';
 import { pacer } from '../../base/async/pacer.ts';

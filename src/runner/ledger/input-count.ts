@@ -30,7 +30,10 @@ export class AddedInputCounter {
     }
   }
 
-  /** Counts items that were skipped by loading a snapshot. Their identities are unknown. */
+  /**
+   * Counts items that this master learned of from a ledger snapshot, without reading the
+   * transactions that added them. Their identities are not recorded.
+   */
   skip(items: number): void {
     if (this.isRead) this.count += items;
   }

@@ -23,7 +23,10 @@ import { isError } from '../../base/errors/is-error.ts';
 export interface HeldLease {
   readonly item: string;
   readonly state: ItemState;
-  /** The transaction that granted the lease, or null if it was skipped by loading a snapshot. */
+  /**
+   * The transaction that granted the lease. Null if the reader never saw it, because it loaded a
+   * later snapshot of the shard instead.
+   */
   readonly since: { readonly view: number; readonly transaction: number } | null;
 }
 
@@ -63,7 +66,8 @@ export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseS
     [...leased, ...committing].flatMap((item) => {
       const state = items.get(item);
       if (state === undefined) return [];
-      // Check the token, because loading an incremental snapshot may have skipped a later grant.
+      // The last grant that was read may belong to an earlier lease, if later transactions were
+      // skipped by loading a snapshot. Use it only if its token is current.
       const grant = grants?.get(item);
       return [{ item, state, since: grant?.token === state.grants ? grant.since : null }];
     }),
@@ -72,12 +76,14 @@ export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseS
 };
 
 /**
- * `decided`: the item has a result or is committing one. `moved`: the lease was released or granted
- * again.
+ * The outcome of revoking a lease:
+ * - `released`: the lease was revoked.
+ * - `decided`: too late, because the item has finished or is committing its result.
+ * - `moved`: the lease had already ended, and the item may have a new holder.
  */
 export type Released = 'released' | 'decided' | 'moved';
 
-/** Each attempt reads the ledger again. */
+/** How many times to try a revocation. Each try reads the ledger afresh. */
 const ATTEMPTS_MAX = 3;
 
 /** Revokes each lease, but only under the given token. Returns one outcome per lease, in order. */
@@ -90,8 +96,8 @@ export const revokeLeases = async (
     try {
       return await tryRelease(options, ports, leases);
     } catch (error) {
-      // These errors mean that the state was so stale that its part of the log has been compacted
-      // away.
+      // These errors mean that this process fell so far behind that the part of the log it tried to
+      // append to has been removed by compaction. Read the ledger again and retry.
       const isPassed =
         isFlockstepError(error) && (error.code === 'E_EVICTED' || error.code === 'E_CONTROL');
       if (!isPassed || attempt === ATTEMPTS_MAX) throw error;

@@ -1,10 +1,12 @@
 /**
  * A master's interface to a job's ledger: which items exist, who holds each, and how each finished.
- * Every shard is a log of transactions, and is owned by one master. Fencing a shard means writing a
- * transaction in the current view, after which masters of earlier views cannot write to it.
+ * Every shard is a log of transactions. Any member may write to any shard, but each has one owner,
+ * which fences and compacts it. Fencing a shard means writing a transaction in the current view,
+ * after which masters of earlier views cannot write to it.
  *
- * No token is granted twice, a request is durable when it resolves, and a refusal is returned as a
- * value. This holds even if the shard locks are broken (shard/shard.ts).
+ * No token is granted twice, and a request is durable when it resolves. This holds even if the
+ * shard locks are broken (shard/shard.ts). A request that the item's state does not allow returns a
+ * refusal instead of throwing.
  *
  * After the first failed file operation, every call rejects with that error. A transaction in
  * progress may or may not have been written; recovery in the next view determines which.
@@ -75,7 +77,7 @@ export class Ledger {
   readonly batch: CommitBatch;
   /** Which member owns which shard, and what is known about the shards of the others. */
   readonly owners: ShardOwners;
-  /** In rank order. */
+  /** The IDs of the current view's members, in rank order. */
   #members: ReadonlySet<string>;
   #view: number;
   /** The last view in which this master fenced its own shards. */
@@ -87,7 +89,10 @@ export class Ledger {
   #unopened: Job | null = null;
   /** The last view in which this master has tried to open the ledger. */
   #openingView = 0;
-  /** The reasons for which the ledger is frozen. */
+  /**
+   * The current reasons for suspending writes: a vote on whether the job is finished ('ballot'), or
+   * a pause in work, as during a view change ('view').
+   */
   readonly #freezes = new Set<'ballot' | 'view'>();
   readonly lost: LostLeases;
   #revocationChecks = 0;
@@ -209,9 +214,10 @@ export class Ledger {
   }
 
   /**
-   * Restores the previous results of items that an unfinished rerun reopened but never started
-   * (rules/retained.ts). It covers all shards, because this master must check those results for
-   * changes even if the shards' owners are late.
+   * Restores the previous results of items that an interrupted `--rerun` made pending but never
+   * started (rules/retained.ts). This happens as a side effect of fencing. Other masters' shards
+   * are fenced too, because this master must check whether those results are outdated and cannot
+   * wait for the owners.
    */
   async #restoreRetained(): Promise<void> {
     const { selection } = this.selector;
@@ -219,7 +225,10 @@ export class Ledger {
     await Promise.all(due.map((log) => this.#submit(log, { kind: 'fence' })));
   }
 
-  /** Reads the logs that `recover` deferred. Call this before adding inputs. */
+  /**
+   * Reads the other masters' shards if `recover` skipped them to start faster. Call this before
+   * adding inputs.
+   */
   async recoverDeferred(): Promise<void> {
     if (this.addedInputs.isRead) return;
     await this.refresh();
@@ -254,13 +263,15 @@ export class Ledger {
   }
 
   /**
-   * Fences this master's own shards in the current view. Appending a transaction also proves that
-   * the whole log has been read. A listing could be stale, and must not make a job appear finished.
+   * Fences this master's own shards in the current view. This also guarantees that it has read
+   * their whole logs, because an append succeeds only at the end. A directory listing cannot
+   * guarantee that: a stale one could hide pending items and make the job appear finished.
    */
   async fence(): Promise<void> {
     const view = this.#view;
-    // If there is no ledger yet, the root master's entry in the request log has already fenced
-    // earlier views [P-321].
+    // There is nothing to write if the shards are already fenced or do not exist yet. In the latter
+    // case, the root master has excluded earlier views with an entry in the job's request log
+    // instead [P-321].
     if (!this.needsFence) return this.owners.fenced();
     await Promise.all(this.owners.own.map((log) => this.#submit(log, { kind: 'fence' })));
     if (view !== this.#view) return;
@@ -335,7 +346,8 @@ export class Ledger {
     if (this.#end !== null) return;
     const { own } = this.owners;
     // Writing a snapshot takes several times its size in memory, so large shards are compacted one
-    // at a time, starting with the one whose last compaction has the lowest transaction number.
+    // at a time. They are ordered by the transaction number of their last compaction, so that each
+    // gets a turn.
     for (const log of own.toSorted((a, b) => a.state.rolled - b.state.rolled))
       if (log.state.items.size * own.length < LARGE_ITEMS || !own.some((each) => each.isCompacting))
         log.compact(isImporting);
@@ -353,9 +365,10 @@ export class Ledger {
   }
 
   /**
-   * Claims at most `count` items, in start order (rules/order.ts). Other masters' shards are used
-   * when the preferred shards have no item, or no top-priority item. Pass `isBulk` for short
-   * commands, to claim from as few shards as possible when there are several masters.
+   * Claims at most `count` items, in start order (rules/order.ts). It tries this master's preferred
+   * shards (normally its own) first, and turns to others if they have no item, or no top-priority
+   * item. Pass `isBulk` for short commands, to claim from as few shards as possible when there are
+   * several masters.
    */
   async claim(count: number, filter: ClaimFilter = 'any', isBulk = false): Promise<Lease[]> {
     this.#checkAlive();
@@ -503,7 +516,10 @@ export class Ledger {
     this.wake();
   }
 
-  /** Resumes writing queued requests. Call this when `mayPublish` may have become true again. */
+  /**
+   * Resumes writing queued requests. Writes wait while `LedgerOptions.mayPublish` returns false, so
+   * call this whenever that may have changed.
+   */
   wake(): void {
     for (const log of this.#logs) log.wake();
   }

@@ -19,8 +19,8 @@ import type { Transaction } from '../../base/records/record-kinds.ts';
 export type LeaseName = TakenLease;
 
 /**
- * The maximum number of expired leases to remember. Beyond that, their staging directories are left
- * to `gc`.
+ * Expired leases are remembered so that the staging directories of their attempts can be removed.
+ * Beyond this many, the directories are left to `gc`.
  */
 const EXPIRED_MAX = 4_096;
 

@@ -42,8 +42,9 @@ export const readerContext = (options: LedgerReaderOptions, ports: LedgerPorts):
 });
 
 /**
- * False if the job stopped before creating its ledger. True for any job that has started work,
- * because it must have one.
+ * Whether the job is expected to have a ledger. False if it stopped before creating one. True for
+ * any job that has started work, even if its shards are not visible, so that a missing ledger is
+ * not mistaken for an empty one.
  */
 export const hasShards = ({ directory }: LedgerPorts, epoch: string): boolean => {
   if (listEvenIfNew(directory, layout.shard(epoch, 0)) !== null) return true;

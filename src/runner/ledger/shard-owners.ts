@@ -43,8 +43,8 @@ const areAllMapCalls = (items: Iterable<string>): boolean => {
 
 export class ShardOwners {
   /**
-   * The report of the latest input scan whose items have all been added to the ledger. It stays
-   * valid in later views.
+   * A summary of the latest input scan whose items have all been added to the ledger. Unlike the
+   * other reports, it is retained across view changes.
    */
   listing: ListingReport | undefined;
   private readonly scope: ItemScope | undefined;
@@ -55,9 +55,9 @@ export class ShardOwners {
   private readonly inScope = new Map<number, { readonly number: number; readonly size: number }>();
   private readonly logs: readonly ShardLog[];
   /**
-   * The shard that this master prefers if it owns none (see `sharedShard`). It is not recomputed
-   * when the rank changes, because losing one member would then make every higher rank read a
-   * different log.
+   * The shard from which this master claims items first if it owns none (see `sharedShard`). It is
+   * chosen only once. Losing a member changes all higher ranks, so recomputing it would force all
+   * those masters to read a different shard's log.
    */
   private readonly shared: number;
   rank = 0;
@@ -95,9 +95,10 @@ export class ShardOwners {
   }
 
   /**
-   * Call this during a view change, to drop the hints about shards that this master is not already
-   * using. Reports are not updated during the change, and with many masters, the reads caused by
-   * stale hints would delay the lock proof.
+   * Call this during a view change. In a job with many masters, it discards the reports of pending
+   * items in shards that this master is not already using. Those reports are not updated during the
+   * change, and reading further shards because of stale reports would delay the new view's lock
+   * proof.
    */
   forgetPending(): void {
     if (this.masters <= MASTERS_INLINE_MAX) return;
@@ -247,9 +248,10 @@ export class ShardOwners {
   }
 
   /**
-   * In a job with many masters, the shards whose new owners are still reading them. If these were
-   * reported as empty, the masters working there would each switch shards and have to read another
-   * log.
+   * The shards whose owners have not reported in this view, because they are still reading them.
+   * The caller lists these shards as having pending items. Otherwise the masters that claim from
+   * them would switch to other shards, and each would have to read another log. This applies only
+   * to jobs with many masters.
    */
   private unreported(reports: readonly (WorkReport | null)[]): number[] {
     if (this.masters <= MASTERS_INLINE_MAX) return [];
@@ -273,7 +275,10 @@ export class ShardOwners {
     return this.totals !== null;
   }
 
-  /** The pending and leased items that this master knows of. Root's sum lags behind new items. */
+  /**
+   * Estimates the number of pending and leased items. The root master's totals may not include
+   * newly added items yet, so the count in this master's own shards is used if it is higher.
+   */
   openCount(): number {
     const { pending, leased } = this.counts();
     const own = this.ownStates().map((state) => state.pending.size + state.leased.size);
@@ -309,8 +314,9 @@ export class ShardOwners {
   }
 
   /**
-   * Null for this master's own shards, and until root has reported. The caller then uses the local
-   * state.
+   * Returns a shard's latest reported transaction number, and whether it is reported to have
+   * pending items. Returns null for this master's own shards, and until the root master has
+   * reported. The caller then uses the local state.
    */
   hintOf({ state }: ShardLog): Hint | null {
     if (this.isOwn(state.shard) || this.viewReport === null) return null;
@@ -326,7 +332,8 @@ export class ShardOwners {
   }
 
   /**
-   * The lowest input position among the unfinished items in this master's own shards, or Infinity.
+   * The position in the input list of the first unfinished item in this master's own shards, or
+   * Infinity if there is none.
    */
   firstOpen(): number {
     return firstOpenIn(this.ownStates());

@@ -29,13 +29,13 @@ export interface LedgerView {
   readonly view: number;
   /** The masters' IDs, in rank order. */
   readonly members: readonly string[];
-  /** See `Writer.selection`. */
+  /** The number of the current run's selection. See `Writer.selection`. */
   readonly selection?: number;
 }
 
 /**
- * For a job whose shards are created only when its first item is added, determines the first view
- * in which masters may write to the ledger [P-321].
+ * Opens the ledger of a job whose shards are created only when its first item is added. Masters may
+ * write to such a ledger only from the view in which it was opened [P-321].
  */
 export interface LedgerOpener {
   isOpenIn(view: number): boolean;
@@ -46,7 +46,7 @@ export interface LedgerOpener {
 export interface SelectorOptions extends RerunRule, Pick<LedgerView, 'selection'> {
   /** Whether an input is identified by name and content. The default is content alone. */
   readonly isNamed?: boolean;
-  /** Restricts the rerun rule and all claims to some inputs. */
+  /** The inputs that `--only` names. No other item is claimed or rerun. */
   readonly scope?: ItemScope | undefined;
   /**
    * Returns the `cancel` requests that were made before their items were in the ledger, by item
@@ -75,8 +75,9 @@ interface WriterOptions {
   /** Once the job has this many items that are not done, snapshots store them compressed. */
   readonly packedItemsMin?: number;
   /**
-   * While this returns false, requests that end an attempt wait, and other requests overtake them
-   * [P-194].
+   * Whether the master may publish results, which requires a valid lock proof. While this returns
+   * false, requests that record the outcome of an attempt stay queued, but other requests are still
+   * written [P-194].
    */
   readonly mayPublish?: () => boolean;
 }
@@ -123,8 +124,8 @@ export interface ReaderContext {
   readonly visibilityTimeoutMs: number;
   readonly counters: LedgerCounters;
   /**
-   * Lets `recover` use deltas to skip transactions up to this number. Listeners are not called for
-   * skipped transactions.
+   * When a shard is first loaded, it may use deltas (incremental snapshots) instead of replaying
+   * the transactions up to this number. `beforeApply` is not called for the skipped transactions.
    */
   readonly deltasUntil?: number | undefined;
   /** The error that ended the ledger, or null. */
@@ -151,7 +152,7 @@ export interface LedgerContext extends ReaderContext, WriterOptions {
 
 /** Counts for this master since it started. */
 export interface LedgerCounters {
-  /** Attempts to link a transaction. */
+  /** The number of attempts to append a transaction, including those that another writer won. */
   transactions: number;
   lockTimeouts: number;
   snapshots: number;

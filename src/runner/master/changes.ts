@@ -123,8 +123,8 @@ export class Changes {
   }
 
   /**
-   * Returns maps for the ledger's rerun rule, which `load` later populates. Call this once, before
-   * `load`.
+   * Returns the maps that the ledger consults when it reruns items. They are empty until `load`
+   * populates them. Call this once, before `load`.
    */
   rerunRule({ revisions }: JobRevision): Pick<RerunRule, 'verdicts' | 'numbers'> {
     const { options } = this.firstMembership;
@@ -256,7 +256,8 @@ export class Changes {
     if (this.written === null || this.isNewJob) return;
     await ledger.catchUp();
     const states = ledger.states();
-    // With `--feedback`, generated items may share a name without being versions of the same input.
+    // Warn about inputs that were reverted to an earlier version. Skip this with `--feedback`,
+    // where generated items may share a name without being versions of the same input.
     const restored = options.feedback ? null : await checkRevertedInputs(ports, states);
     for (const text of [this.written.missingText(states), restored])
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
@@ -292,8 +293,9 @@ export class Changes {
   }
 
   /**
-   * Reports the paths that were not checked for changes before reusing results. Large directories
-   * are reported by `reportDoubts` instead.
+   * Reports the paths in the command that were not checked for changes before results were reused.
+   * Directories that were too large to check are left out here, because `reportDoubts` reports
+   * them.
    */
   private async reportNotCompared(
     ledger: Ledger,
@@ -307,8 +309,8 @@ export class Changes {
     if (this.earlier === null || this.isNewJob || done === earlier || options.feedback) return;
     if (versions === undefined || this.outputs === undefined) return;
     const { paths } = this.earlier;
-    // Paths were compared only for results of the current command. If no change has been reported,
-    // that covers all results.
+    // `classify` needs to know whether all results come from the current command, because paths
+    // were compared only for such results. That is the case if no change has been reported.
     const areCurrent = this.reported.events.size === 0;
     const sample = await samplePaths(first, versions, hasNothingToDo && areCurrent && failed === 0);
     const { inputs, changed } = await examinePaths(sample, paths, this.outputs);
@@ -321,8 +323,8 @@ export class Changes {
     }
     const recorded = (this.written?.changed ?? []).filter((name) => paths.isOutput(name));
     const text = changedOutputText([...changed, ...recorded]);
-    // Suppress the notice after an interruption, because a killed command may have written files
-    // after its last log entry.
+    // Do not report changed output files when resuming an interrupted run. A killed command, rather
+    // than the user, may have written them after the job last recorded any activity.
     if (text !== null && (hasNothingToDo || !this.wasInterrupted)) log.info(FOR_PEOPLE, text);
   }
 
@@ -384,9 +386,9 @@ export class Changes {
     if (versions === undefined) return null;
     const { faultOfMade } = versions;
     if (options.makes === undefined && this.outputs) this.written = new WrittenPaths(this.outputs);
-    // If this run will execute `--setup`, the command's programs are compared only after it has
-    // finished. Until then, use those recorded at startup instead of inferring them from earlier
-    // results.
+    // `--setup` may change which programs the command runs, so they are checked for changes only
+    // after it has finished. Until then, the programs recorded at the start of this run are treated
+    // as the current ones.
     const awaitsSetup = versions.setUp !== undefined && listed?.hasNothingToDo !== true;
     this.earlier = await evaluateResults(ports, ledger.states(), {
       epoch: view.epoch,
@@ -405,7 +407,8 @@ export class Changes {
   private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
     const { ledger, firstMembership } = this;
     const { versions, clock } = firstMembership.ports;
-    // In a new job, the input scan has already checked all items' paths for conflicts.
+    // This checks whether another item declares the same output path. A new job can skip it,
+    // because the input scan has already checked all items for such conflicts.
     if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
     this.owners ??= new DeclaredOwners({
       ports: firstMembership.ports,

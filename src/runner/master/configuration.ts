@@ -26,8 +26,9 @@ const explorationWords = ({ explore }: MasterOptions): string[] =>
       ];
 
 /**
- * A single memory limit is excluded, because it may differ between hosts. A list of increasing
- * limits is included, because the ledger stores each item's position in it.
+ * The retry and memory options on which masters must agree. A single memory limit is excluded,
+ * because it may differ between hosts. A list of increasing limits for successive retries is
+ * included, because the ledger records which entry of the list each item has reached.
  */
 const retriesOf = (configuration: MasterOptions): unknown[] => {
   const { retryOn, retryDelaysMs = [], enforceMemory = false } = configuration;

@@ -14,8 +14,9 @@ import { campaignOf } from '../../base/records/exploration/entry.ts';
 import type { Membership } from './membership.ts';
 
 /**
- * Emits an event for each entry of the coverage log that has new bugs, unless an earlier run wrote
- * it.
+ * Returns a listener for the coverage log, the shared log in which masters record an exploration's
+ * progress. It emits an event for each entry that has new bugs, unless an earlier run wrote that
+ * entry.
  */
 const newBugEvents =
   ({ view, incarnation, control, ports }: Membership): OnEntry =>

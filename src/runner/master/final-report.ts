@@ -28,14 +28,15 @@ export const statisticsOf = (
 });
 
 /**
- * A worst-case failure record, to reserve space next to the statistics in the master's register
- * (its fixed-size state file).
+ * A placeholder for the largest possible error report. The statistics are published in the master's
+ * register (its fixed-size state file), which must still have room for such a report.
  */
 const FAILURE = { failedGeneration: '0', code: 'E_INVARIANT', text: '-'.repeat(512) };
 
 /**
- * Adds the names of rejected inputs. A peer passes its register as `own`, and includes only as many
- * names as fit. The root master passes null, because its oversized messages go to a separate file.
+ * Adds the names of rejected inputs to the statistics. Every master except the root passes its
+ * register as `own`, and the list is shortened to fit there. If `own` is null, all names are
+ * included. The root master can do that because its oversized messages go to a separate file.
  */
 export const withRefusedInputs = (
   statistics: PayloadStatistics,

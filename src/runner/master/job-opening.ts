@@ -61,9 +61,10 @@ const startRun = async (membership: Membership): Promise<Run> => {
 };
 
 /**
- * `running` is the revision and selection that this master is already working on, if any. If it is
- * null, a new run is started even in a later view, because the masters of the first view may have
- * died before recording their command line.
+ * Opens the job, and returns the values that all masters must use. `running` is the revision and
+ * selection that this master is already working on, if any. If it is null, this starts a new run.
+ * That applies even after a view change, because the masters of the first view may have died before
+ * recording their command line.
  */
 export const openAsRoot = async (
   membership: Membership,
@@ -90,9 +91,10 @@ export const openAsRoot = async (
   if (running === null) warnOfUnusedIdentity(job, options.oncePerContent, ports.log);
   const { revision, selection } = running ?? (await startRun(membership));
   await steering.openAsRoot({ creator: job.incarnation, selection });
-  // A group's ledger is normally opened on demand, by an entry in the request log. The shards can
-  // exist without that entry if their creator died or the log was lost, so open the ledger in that
-  // case too.
+  // A group's ledger is normally opened only when its first item is added: a master creates the
+  // shards, and records that in the request log. Open it now if this run needs it from the start,
+  // or if the shards already exist. In the latter case the log entry may be missing, because its
+  // writer died or the log was lost.
   const hasShards = (): boolean => listShards(ports.directory, job).length > 0;
   if (isLedgerDeferred(job) && (!defersLedger || (await withRetry(ports.directory, hasShards))))
     await createLedgerOpener(ports, membership.requests).open(job, view.view);

@@ -48,7 +48,10 @@ export class JobRunner implements MemberWork {
   private readonly job: JobWork;
   private readonly steering: Steering;
   private statistics: PayloadStatistics[] | null = null;
-  /** See `countsIfOver`. */
+  /**
+   * The job's final counts, if an agent's program left with all items finished (see
+   * `countsIfOver`).
+   */
   private finalCounts: LedgerCounts | null = null;
 
   constructor(membership: Membership, lifecycle: MasterLifecycle, commands?: CommandCode) {
@@ -111,9 +114,10 @@ export class JobRunner implements MemberWork {
     const { view, rank, peers } = this.membership;
     if (rank === 0) this.job.beginRun();
     this.job.repairLateWrites();
-    // The original masters each add a share of the inputs. A joiner may have inputs of its own, so
-    // it adds everything it finds, unless the job has many masters and its input sources match the
-    // root master's [P-184].
+    // Choose which inputs this master adds to the ledger. The masters that started the run divide
+    // the inputs into shares. A joiner may have inputs of its own, so it normally adds everything
+    // that it finds. In a job with many masters, however, a joiner with the same input sources as
+    // the root master also gets only a share [P-184].
     const { sources } = this.job.parts.work.imports;
     const hasRootSources = sources !== undefined && sources === peers.root?.frame?.work?.sources;
     const shares = view.cause.kind === 'founded' || (hasRootSources && isFollower(rank));

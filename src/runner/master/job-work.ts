@@ -107,8 +107,8 @@ export class JobWork {
   /** Workers that became ready before the ledger was opened. */
   private readonly readyEarly: number[] = [];
   /**
-   * A serial queue of background tasks, such as fencing shards, finishing interrupted commits and
-   * starting input scans.
+   * A serial queue of background tasks, such as starting input scans, finishing interrupted commits
+   * and fencing shards (locking out the writers of earlier views).
    */
   private backgroundTasks: Promise<void> = Promise.resolve();
   private backgroundTaskCount = 0;
@@ -196,8 +196,9 @@ export class JobWork {
   }
 
   /**
-   * Records a killed command whose write may still reach the server. Only `--makes` paths are at
-   * risk, because each attempt has its own `{out}`.
+   * Remembers an item whose command was killed while a write was hanging. That write may still
+   * reach the file server and damage the output of a later attempt (late-writes.ts). Only `--makes`
+   * paths are at risk, because each attempt has its own `{out}`.
    */
   private noteLateWrite(result: CommandResult): void {
     const { options, lateWrites } = this.firstMembership;
@@ -261,8 +262,8 @@ export class JobWork {
         isFirstView: view.cause.kind === 'founded',
         mayPublish: this.hooks.hasValidProof,
         batchDelayMs: () => this.opened?.work.batchDelayMs ?? 0,
-        // The failure limit counts failures in the ledger, so with a limit they must not be
-        // delayed.
+        // `--max-failures` counts the failures in the ledger, so with that option they must be
+        // written at once rather than batched.
         batchesFailures: options.maxFailures === undefined,
         snapshotEvery: options.snapshotEvery,
       },
@@ -390,8 +391,9 @@ export class JobWork {
   }
 
   /**
-   * If the ledger was first opened during this view, fences this master's shards against writers
-   * from earlier views.
+   * Fences this master's shards against writers from earlier views, if that is still needed.
+   * `resume` normally does it, but a group's ledger is opened only when its first item is added,
+   * which can be later in the view.
    */
   fenceIfNeeded(): void {
     const { ledger } = this.parts;
@@ -440,8 +442,8 @@ export class JobWork {
   }
 
   /**
-   * Called once all shares are added: lists again and adds the inputs that other masters missed
-   * [P-155].
+   * Lists the inputs again, and adds any that other masters missed. Call this once every master has
+   * added its share of the inputs [P-155].
    */
   rescan(): void {
     const { imports } = this.parts.work;
@@ -464,8 +466,9 @@ export class JobWork {
   }
 
   /**
-   * Selects the items that no input scan would find [P-161, P-165]. The root master calls this at
-   * the start of a run.
+   * Brings into the run the items that no input scan would find: those that programs added and, for
+   * `--retry-failed` without input options, the failed ones [P-161, P-165]. The root master calls
+   * this at the start of a run.
    */
   beginRun(): void {
     this.queueBackgroundTask(async () => {
@@ -534,8 +537,8 @@ export class JobWork {
     await this.changes?.reportDoubts(ledger);
     if (run.revisions.some(({ declared }) => declared !== undefined))
       await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
-    // With several masters, assume that commands ran, because the root master does not know the
-    // others' counts.
+    // This check is needed only if a command ran. With several masters, assume that one did,
+    // because the root master does not know the others' attempt counts.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(corpus, options, ports.log);
     if (run.outdated.size > 0)

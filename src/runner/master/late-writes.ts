@@ -92,7 +92,10 @@ export class LateWrites {
     );
   }
 
-  /** Returns false while the other master's attempt is still running. */
+  /**
+   * Reruns the item if the other master's attempt succeeded, because its output may be damaged.
+   * Returns false if that attempt is still running, so the item must be checked again later.
+   */
   private async settle(suspect: Suspect, ledger: Ledger, incarnation: string): Promise<boolean> {
     const state = ledger.item(suspect.input.item);
     if (state === null || state.owner === incarnation) return true;

@@ -15,8 +15,9 @@ export interface Membership extends MemberContext {
   readonly control: MasterControl;
   readonly requests: RequestFollower;
   /**
-   * The items whose killed commands may still write to their output (late-writes.ts). This persists
-   * when the master is evicted and rejoins under a new ID.
+   * The items whose commands were killed with a write still in flight, which may damage their
+   * output later (late-writes.ts). This persists when the master is evicted and rejoins under a new
+   * ID.
    */
   readonly lateWrites: LateWrites;
 }

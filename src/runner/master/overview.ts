@@ -31,7 +31,7 @@ type Row = Overview['members'][number];
 
 export interface SeenOverview {
   readonly overview: Overview;
-  /** Age as reported by `examine`, or null if unknown. */
+  /** The age of the overview file, or null if it is unknown. */
   readonly ageMs: number | null;
 }
 
@@ -50,7 +50,8 @@ export const readOverviewAgain = (
 };
 
 /**
- * Reads the overview of a view, listing its directory first [P-2]. Returns null if there is none.
+ * Reads the overview of a view, or returns null if there is none. It lists the directory first,
+ * because the file system client may cache a failed lookup [P-2].
  */
 export const readOverview = (
   directory: Pick<SharedDirectory, 'listFresh' | 'examine'>,

@@ -27,7 +27,8 @@ const withStops = (
 });
 
 /**
- * Drops the rerun options when reopening a finished job, because those reruns have already
+ * Drops `--rerun` and `--retry-failed`. A master that rejoins after an outage may reopen a finished
+ * job to repair damaged output (late-writes.ts), and must not repeat the reruns that have already
  * happened.
  */
 const withoutReruns = ({ rerun: _, ...options }: MasterOptions): MasterOptions => ({

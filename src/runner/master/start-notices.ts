@@ -30,8 +30,8 @@ export class StartNotices {
     this.stored = ledger.claims.waits.tokens();
     const { options, ports, view, incarnation, isReturning = false } = this.firstMembership;
     const beginsRun = ledger.isFounder || view.members[0]?.incarnation === incarnation;
-    // Masters started by `submit` need no warning, because they share the command line that started
-    // the run.
+    // Warn only a joiner whose options may differ from those of the run. Masters started by
+    // `submit` all use the command line that started the run.
     if (beginsRun || isReturning || options.join === undefined || options.submission !== undefined)
       return;
     const noEffect = 'has no effect on the run that this master joins';

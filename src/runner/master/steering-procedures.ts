@@ -1,11 +1,12 @@
 /**
  * The RPC procedures through which the root master handles user requests. A CLI command appends its
- * request to the job's request log itself, then calls `flockstep.request` to get the result. For
- * programs, `flockstep.pause`, `cancel` and `add` perform both steps.
+ * request to the job's request log itself, then calls `flockstep.request` to get the result. A
+ * program instead calls `flockstep.pause`, `flockstep.cancel` or `flockstep.add`, which both store
+ * the request and return its result.
  *
- * Those three have the effect class `outside`, because each execution stores a request. If the root
- * master dies after storing it but before committing the reply, the caller gets the outcome
- * `unknown`.
+ * Those three are not safe to repeat, because each execution stores a new request, so their effect
+ * class is `outside` (docs/reference/calls.md). If the root master dies after storing the request
+ * but before committing the reply, the caller gets the outcome `unknown`.
  */
 import { boundedText, isFlockstepError, messageOf } from '../../base/errors/errors.ts';
 import { CONTROL_ADD, type ControlAdd } from '../../base/records/generated/control-add.ts';
@@ -38,8 +39,8 @@ import type { JobWork } from './job-work.ts';
 import type { Steering } from './steering.ts';
 
 /**
- * The limit in schemas/control-applied.json. If there are more outcomes, the CLI reads them from
- * the ledger.
+ * The maximum number of per-item outcomes in a reply, as set in schemas/control-applied.json. If a
+ * request has more, the reply omits them and the CLI reads them from the ledger.
  */
 const OUTCOMES_MAX = 2_000;
 /** How long the root master waits for the others to confirm a pause before it replies. */
@@ -47,8 +48,9 @@ const FOLLOW_MS_MAX = 15_000;
 const FOLLOW_POLL_MS = 50;
 
 /**
- * Converts an error to a refusal, which means that nothing was stored. If that is uncertain, the
- * error is rethrown and the caller gets `unknown`.
+ * Converts an error into a reply that rejects the call, which guarantees to the caller that its
+ * request was not stored. If the request may have been stored, the error is rethrown instead, and
+ * the caller gets the outcome `unknown`.
  */
 const refusalFor = (error: unknown): ProcedureOutcome => {
   ignoreFailure(error);

@@ -107,7 +107,10 @@ export class Steering {
     return this.membership.rank === 0 && this.followed.applied < this.state.lastOnItems;
   }
 
-  /** The current request state. The log's last entry is ignored if it belongs to a retired job. */
+  /**
+   * The job's state according to the last entry of the request log. That entry is ignored if it
+   * belongs to an earlier job in the same directory, which `gc --retire` has ended.
+   */
   private get state(): Pick<RequestState, 'paused' | 'lastOnItems'> {
     const { state } = this.log.end;
     return state.epoch === this.membership.view.epoch ? state : { paused: false, lastOnItems: 0 };
@@ -248,7 +251,8 @@ export class Steering {
     });
     if (end.position !== before.seen && this.master.state.stage === 'working')
       this.newsAtMs = ports.clock.now();
-    // Until root has opened this view, the pause may be that of a retired job with the same epoch.
+    // Log a pause only after the root master has opened this view. Until then, the pause may be
+    // left over from a retired job that used the same epoch, and may not apply to this job.
     if (paused === this.isPauseLogged || stop !== null || end.state.view < view.view) return;
     this.isPauseLogged = paused;
     // A joiner also prints the message, because its output is separate from the root master's.
@@ -265,8 +269,9 @@ export class Steering {
   }
 
   /**
-   * Called on each main loop iteration, once the peers' positions are known. The root master
-   * applies item requests, and the others read the resulting transactions.
+   * Brings the ledger up to date with the item requests: the root master applies them, and the
+   * others read the resulting transactions. Called on each main loop iteration, after the peers'
+   * registers have been read.
    */
   followItems(): void {
     const { job } = this;
@@ -301,8 +306,8 @@ export class Steering {
       this.effects.set(position, effect);
     for (const position of [...this.effects.keys()].slice(0, -EFFECTS_MAX))
       this.effects.delete(position);
-    // Publish the new log positions, so that lease holders wait for these transactions even if
-    // their listings are stale.
+    // Publish the latest transaction number of each shard. A master whose item was cancelled then
+    // knows that the transaction exists, even if its directory listing is stale.
     const { work } = own.current;
     own.note({ work: work && { ...work, positions: ledger.owners.knownPositions() } });
     await this.readLeases(ledger, end.state.lastOnItems);

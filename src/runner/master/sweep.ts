@@ -24,11 +24,14 @@ import { removeFrameFiles } from '../../coordinator/members/frame-files.ts';
 export const SWEEP_NAMES_MAX = 256;
 const PASS_MS_MIN = 10_000;
 /**
- * The minimum age at which a temporary file is removed. It exceeds the duration of any `createOnce`
- * call.
+ * The minimum age at which a temporary file is removed. It is longer than any write takes, so the
+ * file can no longer be in use.
  */
 const TEMPORARY_MS_MIN = 600_000;
-/** Maximum number of registers watched at once. Others are watched once these are removed. */
+/**
+ * The register of a non-member is monitored for heartbeats before it is removed. At most this many
+ * are monitored at once, and the rest wait for a later pass.
+ */
 const WATCHED_MAX = 256;
 
 export interface SweepContext {
@@ -67,7 +70,10 @@ export class Sweep {
     this.notBeforeMs = this.lastMs + this.graceMs;
   }
 
-  /** After this much silence, every observer considers a master stalled or dead. */
+  /**
+   * How long a departed master must be silent before its files are removed. By then, every other
+   * process considers it stalled or dead.
+   */
   private get graceMs(): number {
     return 2 * this.context.memberTtlMs;
   }
@@ -94,7 +100,8 @@ export class Sweep {
 
   private async pass(now: number): Promise<void> {
     const { log } = this.context.ports;
-    // If this master was itself stalled, the silence that it measured proves nothing.
+    // If this master was itself stalled, it may have missed heartbeats, so restart the measurement
+    // of each register's silence.
     const isLate = now - this.lastMs > 2 * Math.max(PASS_MS_MIN, this.graceMs);
     if (isLate) for (const register of this.watched.values()) register.restartClock();
     this.lastMs = now;

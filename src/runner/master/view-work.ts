@@ -75,7 +75,8 @@ export class JobInView implements ViewWork {
 
   get isDrained(): boolean {
     if (!this.work.settled || this.context.job.isBusy) return false;
-    // The totals are exact only after each shard's owner has read all writes to it.
+    // The root master must also have read all known transactions in the shards that it owns, or the
+    // job's final totals would be out of date.
     return this.context.membership.rank !== 0 || this.ledger.owners.behind(false) === null;
   }
 
@@ -119,7 +120,8 @@ export class JobInView implements ViewWork {
     this.context.steering.followItems();
     const { stage } = this.context.lifecycle.state;
     if (stage === 'working') this.sweep.poll();
-    // During a suspension, the overview shows readers which member is being waited for.
+    // Keep writing the overview (the summary that `status` and `top` read) while work is suspended,
+    // so that users can see which member is unresponsive.
     if (stage === 'working' || stage === 'suspended') this.overview?.poll();
   }
 
@@ -162,13 +164,14 @@ export class JobInView implements ViewWork {
   }
 
   /**
-   * Reads the transactions that peers have announced: in this master's own shards, or in all shards
-   * while it needs every input's name [P-148]. Also checks periodically for revoked leases [P-59].
+   * Reads the ledger transactions that peers have announced. Normally this covers only the shards
+   * that this master owns. It covers all shards while this master is counting the inputs that other
+   * masters added [P-148]. Also checks periodically for revoked leases [P-59].
    */
   private followLedger(): void {
     const { membership, job } = this.context;
-    // Wake the ledger on every iteration, because a late renewal can make an expired proof valid
-    // again without any state change to signal it.
+    // Retry the queued ledger writes on every iteration. They may be waiting for a valid lock
+    // proof, and no event is raised when a late renewal makes an expired proof valid again.
     this.ledger.wake();
     if (this.catchingUp || !job.isReady) return;
     job.fenceIfNeeded();

@@ -12,8 +12,8 @@ import type { JobWork } from './job-work.ts';
 import type { ViewParts } from '../../coordinator/lifecycle/work.ts';
 
 /**
- * After a shard's owner misses this many heartbeats, the root master stops relying on its report
- * about that shard.
+ * Each member reports on the ledger shards that are assigned to it. After a member misses this many
+ * heartbeats, the root master stops assuming that its report is current.
  */
 const MISSED_BEATS = 2;
 
@@ -67,8 +67,8 @@ export class WorkPublisher {
     const isSettled = work.settled && !job.isBusy && ledger.owners.behind(false) === null;
     const report: WorkReport = {
       idle,
-      // The root master reports the highest log positions written by any member. The others report
-      // how far they have read or written.
+      // One transaction number per shard. The root master reports the highest that any member has
+      // written. The others report how far they themselves have read or written.
       positions: rank === 0 ? ledger.owners.knownPositions() : ledger.positions(),
       // Zero only when nothing at all is in progress, because the root master waits for zero during
       // a graceful stop.

@@ -14,7 +14,10 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
 export interface TypedLine {
   /** The command was `submit`, which lacks `--touch`, so the advice must suggest `run`. */
   readonly isSubmitted: boolean;
-  /** `--touch` cannot be combined with `--rerun`. */
+  /**
+   * The command line had `--rerun`. The advice must tell the user to remove it, because it cannot
+   * be combined with `--touch`.
+   */
   readonly hasRerun: boolean;
   readonly hasOnly?: boolean;
 }
@@ -39,15 +42,16 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
 };
 
 /**
- * Formats one warning per notice. Items that this run executes anyway (`waiting`) get a warning
- * only if they are edited table rows.
+ * Formats one warning per notice. The state `waiting` means that this run will recompute the items
+ * anyway. Such items get a warning only if the cause is an edited table row.
  */
 export const warningsOfRun = (
   notices: readonly PlanNotice[],
   line: TypedLine & { readonly isRunning: boolean },
 ): string[] =>
   notices.flatMap(({ state, count, reasons, text, advice }) => {
-    // Failed items' output must be deleted first, because `--touch --only` would accept it as a
+    // If the job is already rerunning the items, the user must stop it to keep their old results.
+    // The output of any failed rerun must be deleted too, or `--touch --only` would accept it as a
     // result.
     const stop =
       state === 'waiting' && line.isRunning

@@ -48,13 +48,17 @@ export interface NoticeOptions {
    */
   readonly mayName: boolean;
   /**
-   * What a read-only command such as `status` may have missed: new input files, or changes to large
-   * files that it skipped. A plain `--touch` would affect those too.
+   * Set if the caller, such as `status`, has not examined all inputs: it may have missed new input
+   * files, or skipped large files that have changed. The advice then names the items with `--only`
+   * where possible, because a plain `--touch` would also affect the unexamined inputs.
    */
   readonly unseen?: 'new-inputs' | 'changed-inputs';
   /** The number of inputs that the next run is known to add. */
   readonly unlisted?: number;
-  /** Reports items with edited inputs as not started, even if this run has already started them. */
+  /**
+   * True if the notices are for a run in progress. Items with edited inputs are then described as
+   * they were before the run, even if it has already started them.
+   */
   readonly isRunning?: boolean;
 }
 
@@ -90,7 +94,11 @@ const groupKeyOf = ({ state, reasons }: ItemPlan): string =>
 
 const UNSTARTED = { phase: 'pending', attempts: 0, interruptions: 0, losses: 0 } as const;
 
-/** Skips new items, because there may be millions and they all have the same plan. */
+/**
+ * Yields each selected item with its plan: its state, the reasons for that state, and the options
+ * that would remedy it. Skips new items, because there may be millions and they all have the same
+ * plan.
+ */
 function* plansOfSelection(facts: PlanFacts, { isRunning }: NoticeOptions): Generator<Member> {
   const { states, predecessors } = facts;
   for (const { items, selection } of states)
@@ -164,8 +172,8 @@ const adviceFor = (
     const options = remedies.includes('run') ? [] : ['--rerun', 'changed'];
     const isExact =
       !affectsOthers('run') && (options.length === 0 || !affectsOthers('rerun-changed'));
-    // `--only` cannot be suggested for a renamed row, because its new name is unknown until a run
-    // lists it.
+    // `--only` cannot be suggested for a table row whose name has changed, because the new name is
+    // unknown until a run lists the inputs.
     if (isExact || !mayName || hasReason(reasons, 'renamed')) return { purpose: 'rerun', options };
     return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
   };
@@ -205,7 +213,8 @@ export const buildPlanNotices = async (
   }
   if (members.size === 0) return [];
   count(remediesOfNew(facts), newItems + (options.unlisted ?? 0));
-  // `--touch` does not run `--setup`, so it rejects a job whose programs come from the setup.
+  // Do not suggest `--touch` if `--setup` provides any of the command's programs. `--touch` does
+  // not run the setup, so it rejects such a job.
   let needsSetup = dependsOnSetup(facts.revisions.at(-1)?.programs ?? []);
   const readName = ({ ending: { item, result } }: FoundCompletion): void => {
     const member = members.get(item);

@@ -27,7 +27,7 @@ import {
 import { inputIdentity, type InputFacts, type Predecessor } from './versions.ts';
 
 export type Remedy =
-  /** Any run of the command line executes the item. */
+  /** Repeating the job's command line runs the item, without any further option. */
   | 'run'
   | 'rerun-changed'
   | 'retry-failed'
@@ -102,8 +102,9 @@ const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Rea
  * cannot be carried over.
  */
 const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts): Reason[] => {
-  // `{}` expands to all the cells of a row, unless the item's input is a file or an upstream
-  // result.
+  // Collect the placeholders whose values have changed. The empty name stands for `{}`. It expands
+  // to all cells of a row, and so changes with any column, unless the item's input is a file or an
+  // upstream result.
   const isOnlyRow = !hasReason(reasons, 'input');
   const words = reasons.flatMap(({ kind, names = [], changesId }) => [
     ...(changesId === true ? ['id'] : []),
@@ -183,8 +184,8 @@ const planOfSuccessor = (
     ...withDeclaredPaths(changeSince(predecessor, facts), facts),
     ...reasonsOfAttempt(predecessor.item, predecessor.state, facts),
   ];
-  // Undeclared output is not recorded, so there is no way to check whether the interrupted command
-  // damaged it.
+  // An interrupted attempt may have damaged the predecessor's output. That cannot be checked for
+  // output that was not declared with `--makes`, so the old result can no longer be accepted.
   if (wasStarted(state) && hasUndeclaredOutput(predecessor.result, predecessor.state))
     reasons.push(INTERRUPTED_ATTEMPT);
   // The new version's `--makes` paths may already exist, written by another tool, in which case
@@ -206,8 +207,8 @@ const planOfOpen = (item: string, state: ItemState, facts: PlanFacts): ItemPlan 
   if (predecessor !== undefined) return planOfSuccessor(state, predecessor, facts);
   const isNew = !wasStarted(state) && state.retains !== true;
   const remedies: Remedy[] = isNew ? remediesOfNew(facts) : ['run'];
-  // `--touch` works too, because a new run first restores any result that an unfinished rerun has
-  // not replaced.
+  // The item was queued for a rerun, but still has its old result. The next run restores that
+  // result first, so `--touch` can accept it.
   if (state.retains === true) remedies.push('touch');
   return { state: 'waiting', reasons: [isNew ? NEW : INTERRUPTED_ATTEMPT], remedies };
 };

@@ -8,13 +8,13 @@ import { fewNames } from '../../base/strings/words.ts';
  */
 export const ACCEPTED_BY = {
   command: 'touch',
-  /** A program, or a path on the command line. */
+  /** A program that the command runs, or a path on its command line, has changed. */
   files: 'touch',
   /** A `--makes` path was modified by something other than the job's commands. */
   edited: 'touch',
-  /** The input file, or the output of an earlier step. */
+  /** The input file, or the output of an earlier step, has changed. */
   input: 'touch-only',
-  /** A `--with` path. */
+  /** A `--with` path has changed. */
   shared: 'touch-only',
   /** A table row's cells have changed, but its name has not. */
   columns: 'touch-only',
@@ -22,7 +22,7 @@ export const ACCEPTED_BY = {
   'other-version': 'touch-only',
   /** A row was edited in a job without `--name`, so its item's name changed too. */
   renamed: null,
-  /** The new version of the input declares different paths. */
+  /** The `--makes` placeholders expand to different paths for the new version of the input. */
   'other-paths': null,
   /** An earlier step must be brought up to date first. */
   'earlier-step': null,
@@ -41,7 +41,10 @@ export interface Reason {
   readonly text: string;
   /** The files or columns that have changed. */
   readonly names?: readonly string[];
-  /** Whether the change affects `{id}`. It need not if a column is named `id`. */
+  /**
+   * Whether the change also alters the value of `{id}`. The built-in `{id}` changes with the input,
+   * but a column named `id` overrides it.
+   */
   readonly changesId?: boolean;
   /** The command with which the item ran. */
   readonly before?: string;

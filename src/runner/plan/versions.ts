@@ -30,7 +30,7 @@ export interface Predecessor {
   readonly result: AttemptResult;
   /** The input of the new item. */
   readonly successor: InputFacts & Pick<ItemState, 'from'>;
-  /** The two items belong to different versions of the `--with` paths. */
+  /** True if the `--with` paths changed between the predecessor and the new item. */
   readonly hasOtherWith: boolean;
 }
 
@@ -56,8 +56,9 @@ const withOptionTest = (
 };
 
 /**
- * Maps the key of each unfinished item to its predecessor, omitting predecessors that failed. If
- * `since` gives a log position for each shard, items that finished after it count as unfinished.
+ * Maps the key of each unfinished item to its predecessor, omitting predecessors that failed. A run
+ * in progress can pass `since`, the last transaction number of each shard when it started, to
+ * include the items that it has finished since then.
  */
 export const findPredecessors = async (
   ports: ReadPorts,
@@ -70,7 +71,8 @@ export const findPredecessors = async (
   if (first === undefined || earlier === 0 || (since === undefined && pending + leased === 0))
     return predecessors;
   const latest = new Map<string | null, Pick<Predecessor, 'item' | 'state' | 'result'>>();
-  // Items that are being rerun have finished before, so they get no predecessor.
+  // Collects items that have finished before and are now being rerun. They are not new versions of
+  // an input, so they get no predecessor.
   const hasFinished = new Set<string>();
   for (const shard of states)
     await visitFinishedItems(

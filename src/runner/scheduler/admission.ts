@@ -116,7 +116,8 @@ export class ResourceAdmission implements ClaimLimits {
   canHold(item: ItemState, key: string): boolean {
     if (fitsCapacity(this.needsOf(item), this.capacity)) return true;
     const { ledger, warn } = this.context;
-    // Only the owner of an item's shard warns, so that a large job does not repeat the warning.
+    // Each shard is assigned to one master. Warn only if the item's shard is assigned to this one,
+    // so that not every master prints the same warning.
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
       warn?.(`${item.name} ${this.whyTooLarge(item)}; it fails unless a larger host joins`);
@@ -159,8 +160,9 @@ export class ResourceAdmission implements ClaimLimits {
   }
 
   /**
-   * Reserves resources for a lease. Returns false if they are unavailable, which can happen when a
-   * concurrent request changed which items the claim got.
+   * Reserves resources for a lease. Returns false if they are unavailable. Claims are limited to
+   * items that fit, but a concurrent ledger request can cause a claim to return different items
+   * than expected.
    */
   admit(lease: Lease): boolean {
     const needs = this.chargeOf(lease);

@@ -54,8 +54,8 @@ export const limitsOf = (item: Item, options: LimitOptions): AttemptLimits => {
 };
 
 /**
- * Whether exceeding the memory limit fails an attempt. An exploration has its own limit, which does
- * not.
+ * Whether exceeding the memory limit fails an attempt. It never does in an exploration, where the
+ * inputs that the command generated before it was killed are still used.
  */
 export const enforcesMemory = ({
   enforceMemory,
@@ -64,8 +64,9 @@ export const enforcesMemory = ({
   enforceMemory === true && explore === undefined;
 
 /**
- * The limits against which existing results are checked. Null for `--feedback` and Python executor
- * jobs, which have their own success rules.
+ * The current command line's accepted exit statuses and its final time and memory limits. Existing
+ * results are checked against these to find the outdated ones. Null for `--feedback` and Python
+ * executor jobs, which have their own rules for success.
  */
 export const commandLimitsOf = (options: TaskOptions): CommandLimits | null => {
   const { acceptExit, feedback, command, needs, timeoutMs, laterTimeoutsMs } = options;
@@ -80,8 +81,8 @@ export const commandLimitsOf = (options: TaskOptions): CommandLimits | null => {
 };
 
 /**
- * The resource requirements used to admit items, or null if the number of workers is the only
- * constraint.
+ * The items' resource requirements and this master's capacity, which together determine whether
+ * another item can start. Null if the number of workers is the only constraint.
  */
 export const admittedNeeds = ({
   needs,

@@ -161,20 +161,24 @@ export class AttemptOutcome {
     const attempt = this.attemptOf(lease, result, needsRecord, limitReached(result, options));
     if (isFaultInjected('report-before-commit')) {
       await this.reportSettlement(lease, 'published');
-      // Give the client process time to read the report before the ledger commits.
+      // This branch is a deliberate bug that tests can inject. Wait, so that the client process
+      // reads the premature report before the ledger commits.
       await this.context.clock.sleep(500);
     }
     const outcome = await this.parts.commit.success(attempt, files);
     if ('lost' in outcome) return this.releaseAttempt(lease, result);
     if (!('changed' in outcome)) return this.account(lease, outcome);
-    // The staged files changed before the commit. Without {out}, the stage holds only captured
-    // output, so the command cannot be to blame.
+    // The staged files were modified between being listed and being committed. That counts as a
+    // failure only if the command could have caused it. Without {out}, the stage holds only the
+    // output that flockstep captured, so the item simply runs again.
     if (!this.parts.needsOut || (await this.isStageLost(lease)))
       return this.runAgain(lease, result);
     return this.fail(lease, outcome.changed, { final: false, result });
   }
 
-  /** Warns only for the first item, because the others most likely have the same cause. */
+  /**
+   * Logs at most one warning per subject, because later items most likely have the same problem.
+   */
   warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
     if (text === undefined || this.warned.has(subject)) return;
     this.warned.add(subject);
@@ -245,8 +249,9 @@ export class AttemptOutcome {
     interrupted?: Interruption,
   ): Promise<void> {
     const { ledger, pool } = this.context;
-    // A released item is known to be unstarted only if the pool queues assignments, and so returned
-    // it from a queue. An agent's program may release an item at any time.
+    // Tell the ledger if the command certainly never started, so that any earlier result of the
+    // item is retained. That is certain only if the item came back from a worker's queue. An
+    // agent's program, by contrast, may release an item after starting work on it.
     const isUnstarted = result?.released === true && pool.queuesAssignments === true;
     await (isUnstarted ? ledger.releaseUnstarted(lease) : ledger.release(lease, interrupted));
     await this.reportSettlement(lease, 'released');
@@ -289,8 +294,8 @@ export class AttemptOutcome {
   private async reportSettlement(lease: Lease, settlement: Settlement): Promise<void> {
     const { pool, corpus, attempts } = this.context;
     pool.settled?.(lease, settlement);
-    // This can hit file system errors, because with --print the listener links the attempt's output
-    // into the output directory.
+    // Retry on file system errors. They can occur because, with --print, `attempts.settled` links
+    // the attempt's output into the output directory.
     if (attempts !== undefined) await withRetry(corpus, () => attempts.settled(lease, settlement));
   }
 
@@ -397,8 +402,9 @@ export class AttemptOutcome {
   }
 
   /**
-   * Publishes and reports a failure that the ledger recorded without an attempt. A result retained
-   * from before a rerun is left in place.
+   * Publishes and reports a failure that the ledger recorded without a command result, such as a
+   * cancellation or a missing input. If the item was waiting for a rerun and still has its previous
+   * result, that result is left in place.
    */
   async publishUnattempted(lease: Lease, reason: string): Promise<void> {
     if (this.context.ledger.item(lease.item)?.retains !== true)

@@ -138,7 +138,10 @@ export class AttemptStart {
     });
   }
 
-  /** Undefined without `--makes`, and null if the command is not going to start. */
+  /**
+   * Prepares the item's `--makes` paths for the command. Resolves to undefined without `--makes`,
+   * and to null if the command is not going to start.
+   */
   private async prepareDeclared(
     lease: Lease,
     { path, shared, out }: Pick<StartingAttempt, 'path' | 'shared' | 'out'>,
@@ -146,8 +149,8 @@ export class AttemptStart {
   ): Promise<PreparedPaths | null | undefined> {
     const { corpus, options, dependencies, awaitMayStart, warn } = this.context;
     if (options.makes === undefined) return undefined;
-    // Wait for this lease's turn to start first, so that the old output stays in place until the
-    // command is about to run.
+    // If command starts are staggered, wait for this lease's turn before preparing the paths, so
+    // that the old output stays in place until the command is about to run.
     const { turns } = this.parts.slots;
     if (turns !== undefined) await this.awaitTurn(turns, isOver);
     const attempt = { ...lease, id: itemContentOf(lease), path, shared, out };
@@ -157,8 +160,8 @@ export class AttemptStart {
       {
         item: lease.item,
         isWanted: async () => {
-          // Treat a failure as "do not start" instead of throwing, because an evicted master must
-          // still undo its changes.
+          // `awaitMayStart` rejects if this master was evicted. Return false instead of throwing,
+          // so that the changes already made to the `--makes` paths are still undone.
           const mayStart = await awaitMayStart().then(() => true, onFailure(false));
           return mayStart && isWanted();
         },

@@ -143,7 +143,9 @@ export const failureCauseOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'feedback' | 'explore'>,
 ): FailureCause | null => {
-  // An agent's program failed the item, or an executor's children could not be evaluated.
+  // `failed` is set if an agent's program reported a failure, which is treated like a failing exit
+  // status. In an exploration, it means that the children could not be evaluated, which is not the
+  // command's fault.
   if (result.failed !== undefined) return options.explore === undefined ? 'exit' : null;
   if (result.timedOut && !isEndedSearch(result, options)) return 'timeout';
   const isInterrupted = result.isStopped === true || result.interruptedBy !== undefined;

@@ -14,7 +14,10 @@ const STORING_MAX = 256;
 const BYTES_MAX = 64 * 1024 * 1024;
 /** The estimated memory per attempt, excluding its output: the lease, result and promises. */
 const ATTEMPT_BYTES = 4 * 1024;
-/** An estimate of the memory for the measured children of an exploration's attempt. */
+/**
+ * The estimated additional memory for an attempt in an exploration, which holds the coverage
+ * measurements of its children.
+ */
 const CHILDREN_BYTES = 256 * 1024;
 
 type Output = Pick<
@@ -49,16 +52,18 @@ export class Backlog {
   }
 
   /**
-   * True if some attempts are waiting for their turn to be stored. Writes must not be delayed for
-   * batching in that case.
+   * True if some attempts are waiting for their turn to be stored. Ledger writes must then be made
+   * at once, because delaying them to form batches would hold up the queue.
    */
   get isQueuing(): boolean {
     return this.count > STORING_MAX;
   }
 
   /**
-   * True if no command may start. Besides a full backlog, unrecorded failures can also block
-   * starts, because they may indicate a faulty host [P-137] or reach `--max-failures`.
+   * True if no command may start, either because the backlog is full or because of failures that
+   * cannot be written to the ledger yet. A series of quick failures may indicate a faulty host
+   * [P-137], and an item's final failure may trigger `--max-failures`. Neither can be evaluated
+   * until the failures are recorded.
    */
   get blocksStarts(): boolean {
     const { hasValidProof, limitsFailures } = this.context;

@@ -44,7 +44,10 @@ export interface WorkContext {
   /** True if the master's time limit has made it kill its commands. */
   readonly isTimeUp?: () => boolean;
   readonly warn?: (text: string, switches?: LogSwitches) => void;
-  /** Set if the pool has not been started. Called once, when the job has an unfinished item. */
+  /**
+   * Starts the worker pool, if its start was deferred. It is called once, as soon as the job has an
+   * unfinished item.
+   */
   readonly startWorkers?: (() => void) | undefined;
   /** Asks all masters to finish their running commands and stop. */
   readonly stop: () => void;

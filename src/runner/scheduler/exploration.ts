@@ -1,7 +1,7 @@
 /**
- * The scheduler's hooks for an exploration. Each attempt's {out} is local to this host. An attempt
- * occupies its worker until its children have been evaluated, so that the worker's next item can be
- * one of them.
+ * The scheduler's hooks for an exploration. Each attempt writes its children to an {out} directory
+ * that is local to this host. The attempt occupies its worker until their coverage has been
+ * evaluated, so that the worker's next item can be one of those children.
  */
 import { hasSpool } from '../commit/commit.ts';
 import { batchOf, type Explorer } from '../explore/explorer.ts';
@@ -20,7 +20,9 @@ interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'h
   readonly children: ChildrenPort;
   /** The connection to AFL++ fuzzers, which may add inputs at any time. Null if there are none. */
   readonly hybrid: HybridPort | null;
-  /** How long children may still be measured if the commands are killed now. */
+  /**
+   * If the commands are killed now, how much longer the coverage of their children may be measured.
+   */
   readonly measuringMs: () => number;
 }
 
@@ -33,8 +35,9 @@ export class Exploration implements Workload {
   readonly stagesOut = false;
   readonly claimsPerResult = true;
   /**
-   * Converts a result's files to items. An exploration needs this only for commits left unfinished
-   * by an earlier `--feedback` run.
+   * Converts a result's files to items. An exploration normally adds its children by other means.
+   * It needs this only to finish publishing results that an interrupted `--feedback` run of the
+   * same job had committed.
    */
   readonly itemsOf: Workload['itemsOf'];
   private readonly context: ExplorationContext;
@@ -89,8 +92,9 @@ export class Exploration implements Workload {
   }
 
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void> {
-    // Output that was spooled to a file must be synced before the result is submitted. Do not make
-    // the next claim wait for that.
+    // The next claim normally waits for this result (see `beforeClaim`). Skip that if the command's
+    // output was long enough to be written to a file, because that file must be synced before the
+    // result can be submitted.
     if (hasSpool(result)) return store();
     this.unsubmitted.set(lease.item, this.unsubmitted.get(lease.item) ?? deferred());
     return store().finally(() => this.noteSubmitted(lease));

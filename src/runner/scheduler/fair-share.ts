@@ -1,9 +1,10 @@
 /**
  * Spreads a small number of items evenly over the masters [P-195]. While the job has fewer
- * unfinished items than workers, each master claims only its share.
+ * unfinished items than workers, each master claims only its share: the number of items divided by
+ * the number of masters.
  *
- * The others may never claim the rest, because they may have fewer workers, or be unresponsive or
- * leaving. The limit is therefore lifted after a short wait.
+ * The other masters may never claim the rest, because they may have fewer workers, or be
+ * unresponsive or leaving. The limit is therefore lifted after a short wait.
  */
 import type { Clock } from '../../base/ports/clock.ts';
 
@@ -49,14 +50,17 @@ export class FairShare {
     const now = clock.now();
     if (this.wait !== null && now - this.wait.sinceMs >= waitMs) return wanted;
     if (held < share) return Math.min(wanted, share - held);
-    // Restart the wait if the share grows, which happens while masters are still reporting their
-    // items.
+    // Restart the wait if the share grows. That happens when this master learns of further items
+    // from the other masters' reports.
     if (this.wait === null || share > this.wait.share) this.wait = { sinceMs: now, share };
     this.isWaiting = true;
     return 0;
   }
 
-  /** Call this when no item can be claimed, so that later items are shared again. */
+  /**
+   * Call this when no item is left to claim. It restores the limit, so that items added later are
+   * also spread evenly.
+   */
   reset(): void {
     this.wait = null;
     this.isWaiting = false;

@@ -23,9 +23,12 @@ const mayMeanOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 
 /**
- * Returns the stderr line that reports a full disk, or null if there is none or it cannot refer to
- * {out}. Programs report the same error for /tmp, /dev/shm and semaphores. Those cases must be
- * excluded, because a full disk stops the job, and a single such item would stop every run.
+ * Returns the stderr line that reports that the disk holding {out} is full, or null if there is
+ * none.
+ *
+ * Programs print the same error when they run out of /tmp, /dev/shm or semaphores, so a line is
+ * ignored if it cannot refer to {out}. This matters because a full disk stops the job without
+ * failing the item, so one misclassified item would stop every later run too.
  */
 export const fullDiskLineOf = async (
   result: CommandResult,

@@ -68,18 +68,19 @@ type Counts = Pick<ListingReport, 'found' | 'added'>;
  */
 export const IMPORT_BATCH_SIZE = 1024;
 /**
- * A list of at least this many values can be reselected as a whole by later runs, without scanning
- * it. That makes the job unreadable for releases without the `kept-pending` format extension, which
- * is not worthwhile for a shorter list that is scanned in about a second.
+ * If a list has at least this many values, later runs can select all its items in one operation,
+ * without scanning it. That operation makes the job unreadable for releases without the
+ * `kept-pending` format extension. Shorter lists therefore do not use it: they take at most about a
+ * second to scan.
  */
 export const LONG_LIST_MIN = 10_000;
 const FROZEN_POLL_MS = 50;
 /** After its second scan, a master waits this long to count the inputs that other masters add. */
 const COUNT_MS = 500;
 /**
- * If its listing differs from root's, a master without a share waits for several of these intervals
- * (more for higher ranks) before it reads every shard. Root may publish a matching listing
- * meanwhile, which makes the read unnecessary.
+ * In a job with many masters, some have no share of the inputs. If such a master's listing differs
+ * from root's, it waits for several of these intervals (more for higher ranks) before it reads
+ * every shard. Root may publish a matching listing meanwhile, which makes the read unnecessary.
  */
 const TURN_MS = 500;
 const TURNS_FOR_ROOT = 8;
@@ -90,7 +91,10 @@ const TURNS_FOR_ROOT = 8;
 const WATCHED_MS = 2_000;
 
 export class InputImport {
-  /** The digest of `InputPort.sources`. */
+  /**
+   * A digest of where this master's inputs come from (`InputPort.sources`), with which masters
+   * check whether they have the same sources.
+   */
   readonly sources: string | undefined;
   /** The digest and counts of the listing that this master has imported. */
   private listing: ListingReport | undefined;
@@ -337,8 +341,8 @@ export class InputImport {
   }
 
   /**
-   * Under `--watch`, the scan runs indefinitely and rereads `scan.rank` and `scan.size`, so
-   * mutating them switches it to another share.
+   * Adds the inputs in one share. Under `--watch` the scan never ends, so a new share is assigned
+   * by mutating `scan.rank` and `scan.size`, which the running scan rereads.
    */
   private async scanShare(
     scan: Omit<ScanShare, 'rank' | 'size'> & {

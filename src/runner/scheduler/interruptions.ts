@@ -9,8 +9,9 @@ import { plural } from '../../base/strings/words.ts';
 import type { WorkContext } from './context.ts';
 
 /**
- * An attempt can be an overrun only if it started soon after the master's first attempt: within
- * this fraction of the master's running time.
+ * An attempt had nearly all of the master's time only if it was among the first to start. Its delay
+ * after the master's first attempt may be at most this fraction of the master's running time so
+ * far.
  */
 const AFTER_FIRST_MAX = 0.1;
 /**

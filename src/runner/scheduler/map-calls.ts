@@ -40,7 +40,10 @@ const itemOf = ({ item, name, shown }: MapCall, index: number): NewItem => ({
 export class MapCalls {
   private readonly work: Scheduler;
   private readonly context: Context;
-  /** The members of all views that this master has worked in. */
+  /**
+   * The IDs of the members of all views that this master has worked in. A failure recorded by any
+   * other master is attributed to an earlier run.
+   */
   private readonly companions = new Set<string>();
   private hasWithdrawn = false;
 
@@ -106,8 +109,8 @@ export class MapCalls {
   }
 
   /**
-   * Applies a ledger change unless the master is stopping. In that case, `map` rejects when the
-   * master exits.
+   * Applies a ledger change, or skips it if the master is stopping. Skipping needs no error,
+   * because the program's `map` call rejects anyway when the master exits.
    */
   private async write(change: () => Promise<unknown>): Promise<void> {
     await this.work.runIf((gate) => !isDraining(gate), change);

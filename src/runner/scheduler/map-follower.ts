@@ -56,8 +56,8 @@ const UNSEEN_POLL_MS_MAX = 2_000;
  */
 const WAITING_MAX = 512;
 /**
- * These limits ensure that the outcomes of one poll fit into one message from the agent to its
- * program.
+ * The maximum number of outcomes, and of characters of output, that one poll returns. They must fit
+ * into one message from the agent to its program.
  */
 const OUTCOMES_MAX = 256;
 const CHARACTERS_MAX = 128 * 1024;
@@ -154,8 +154,9 @@ export class MapFollower {
     if (state.phase === 'failed')
       return withRetry(corpus, () => this.readFailure(call, state, isOverdue));
     const outcome = await withRetry(corpus, () => this.readResult(call, state));
-    // Only a done item is repeated. The files of a `committing` item will still be published, by
-    // its owner or by the master that takes over.
+    // Rerun the call if its files are still missing after the timeout. This does not apply in the
+    // `committing` phase, in which the files are yet to be published by the master that ran the
+    // call, or by its successor.
     if (outcome === null && isOverdue && state.phase === 'done') await this.repeat(call, state);
     return outcome;
   }

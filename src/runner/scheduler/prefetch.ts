@@ -5,11 +5,14 @@
  */
 import type { Clock } from '../../base/ports/clock.ts';
 
-/** The interval between ledger transactions while leases are queued. Longer on a shared server. */
+/**
+ * The batch interval: how long ledger requests are collected into one transaction while prefetched
+ * leases keep the workers busy. It is longer on a file server than on a local disk.
+ */
 const BATCH_MS = { local: 300, server: 2_000 };
 /**
- * The queue holds enough work for a period called the horizon: two batch intervals or the duration
- * of this many claims, whichever is longer.
+ * Prefetching aims to keep the workers busy for a period called the horizon. The horizon is twice
+ * `BATCH_MS`, or the time that this many claims take, whichever is longer.
  */
 const CLAIMS_COVERED = 4;
 /**
@@ -31,8 +34,8 @@ const STUCK_MS = 500;
 const STUCK_COMMANDS = 2;
 const PAUSE_MS = 1_000;
 /**
- * If commands are slow, this many items per worker at the end of the job are not prefetched. The
- * margin allows for a stale count of pending items.
+ * If commands are slow, prefetching stops once only this many pending items per worker remain in
+ * the job. The value includes a margin, because the count of pending items may be stale.
  */
 const LAST_ROUNDS = 3;
 /** About the time that a released item needs to start on another master. */
@@ -43,8 +46,9 @@ export interface PrefetchContext {
   readonly workers: number;
   readonly asksServer: () => boolean;
   /**
-   * True under `--rerun`. Holding leases is then risky: an item loses its previous result if its
-   * lease is lost or cancelled.
+   * True under `--rerun`. Leases should then not stay queued for long: if the master dies or the
+   * item is cancelled while it is leased, the item loses its previous result, even though its
+   * command never started.
    */
   readonly isRerun?: boolean;
   /** The number of masters in the view. */
@@ -143,7 +147,7 @@ export class Prefetch {
     return isClaimCostly && this.unclampedMs < this.stuckMs ? Math.ceil(workers * rounds) : 0;
   }
 
-  /** How many leases to hold in addition to those for free slots. */
+  /** How many leases to prefetch, in addition to those that workers can accept right now. */
   leaseCount(): number {
     const { clock, workers, masters, pending } = this.context;
     if (this.results === 0 || clock.now() < this.pausedUntilMs) return 0;

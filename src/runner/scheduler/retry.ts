@@ -52,8 +52,9 @@ export const decideRetry = (
     const next = (exhausted[cause] ?? 0) + 1;
     if (next < length)
       return { limit: attempts + 1, delayMs, exhausted: { ...exhausted, [cause]: next } };
-    // Give up only if the command exceeded its own limit. The kernel may have killed it because
-    // another command used up the memory.
+    // The list has no further value. Give up, but only if the command exceeded its own limit. If
+    // the kernel killed it instead, another command may have used up the memory, so the normal
+    // retry rules apply.
     const isOwnLimit = cause === 'timeout' || result?.exceededMemory === true;
     if (length > 1 && isOwnLimit) return NO_RETRY;
   }

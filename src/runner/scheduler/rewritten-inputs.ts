@@ -101,7 +101,9 @@ export class RewrittenInputs {
       ranAtWallMs: -Infinity,
     };
     this.update(series);
-    // With many files a change is detected late, so the file's modification time is checked too.
+    // Decide whether the file's own command may have made this change. With many files, a change
+    // can be detected long after it happened, so the file's modification time is also compared with
+    // when the command last ran.
     const mayBeOwn =
       this.context.clock.now() - series.ranAtMs < JUST_AFTER_MS ||
       Number(watchedNs) / 1e6 <= series.ranAtWallMs;
@@ -152,8 +154,9 @@ export class RewrittenInputs {
   }
 
   /**
-   * Cancels the retry delays of superseded versions, so that they are withdrawn promptly. That
-   * happens only when an attempt finds the file replaced, or fails permanently.
+   * Cancels the retry delays of superseded versions. Such a version is withdrawn only when its next
+   * attempt finds that the file was replaced, or when it fails permanently, so a delay would only
+   * postpone the withdrawal.
    */
   private endSupersededRetryDelays(): void {
     const { claims, selector } = this.ledger;

@@ -10,7 +10,10 @@ import type { StartTurns, WorkerPool } from '../../base/ports/workers.ts';
 
 /** Assignments are queued at a worker only while commands take less time than this. */
 const QUICK_COMMAND_MS = 25;
-/** The expected duration of one worker's queue. Master and worker wake each other once or twice in that time. */
+/**
+ * A worker's queue holds about this many milliseconds of work, so that the master and the worker
+ * need to wake each other only once or twice in that time.
+ */
 const WORKER_QUEUE_MS = 100;
 const SLOTS_MAX = 16;
 
@@ -144,8 +147,9 @@ export class WorkerSlots {
   private allowsMoreThan(open: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
     if (this.turns !== undefined || this.context.startsAtOnce === true) return false;
-    // Do not queue if the job has only one worker: items would run out of order if a later
-    // assignment overtook a returned one.
+    // Do not queue if the job has only one worker, whose items should run strictly in order. A
+    // worker returns queued assignments that are stuck behind a slow command, and a later
+    // assignment could overtake them.
     if (!mayTakeAhead || (pool.size === 1 && masters() === 1)) return false;
     const isQuick = this.recentMs < QUICK_COMMAND_MS;
     return isQuick && open < SLOTS_MAX && open * this.recentMs < WORKER_QUEUE_MS;

@@ -39,8 +39,9 @@ export class TooManyFailures {
   private successfulRetries = 0;
   private hasSucceeded = false;
   /**
-   * True if a command has succeeded since an item failed. That item's retry is then due, and
-   * failures of new items must not postpone it.
+   * True if another command has succeeded since an item failed, which shows that any outage is
+   * over. The item's retry then gets priority without waiting for `OUTAGE_MS`, even if new items
+   * fail meanwhile.
    */
   private isRetryDue = false;
   /** When the attempt of the first suspect started. */
@@ -94,9 +95,11 @@ export class TooManyFailures {
   }
 
   /**
-   * True while only retries may start, because the job will stop unless one of them succeeds. Each
-   * successful retry raises the required number of suspects by one, so that a command that usually
-   * needs a second attempt holds back new items only a few times.
+   * True if new items must wait, because the job would reach `--max-failures` if all suspects
+   * failed their retries. Any success clears the suspects and lifts the hold.
+   *
+   * Each successful retry raises the number of suspects that is needed for a hold by one. A command
+   * that usually needs a second attempt therefore causes only a few holds.
    */
   get holdsNewItems(): boolean {
     const { ledger, limit, suspects } = this;
@@ -109,8 +112,8 @@ export class TooManyFailures {
     for (const item of suspects) {
       const state = ledger.item(item);
       if (state?.phase !== 'pending' && state?.phase !== 'leased') suspects.delete(item);
-      // Count only items that this master holds or is waiting to retry. It may never see the
-      // outcome of the others.
+      // Count only suspects that this master holds or is waiting to retry. It may never see the
+      // outcome of those that other masters retry, so they could keep the hold in place forever.
       else if (ledger.claims.isHeldOrDeferred(item, state)) open += 1;
     }
     return wouldStop(open);

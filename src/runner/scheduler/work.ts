@@ -1,8 +1,8 @@
 /**
  * The scheduler of one master. It claims leases, passes each lease to attempt-start.ts, and passes
- * each result to attempt-outcome.ts. runner/commit/commit.ts lists the remaining steps and the
- * state after a crash in each. workload.ts covers the differences between kinds of jobs, and
- * slots.ts those between worker pools.
+ * each result to attempt-outcome.ts. runner/commit/commit.ts describes how a result is then stored,
+ * and what a crash at each step leaves behind. workload.ts covers the differences between kinds of
+ * jobs, and slots.ts those between worker pools.
  *
  * Each `tick` consults five components to decide how much to claim and start:
  *
@@ -10,10 +10,10 @@
  *   draining (shutting down).
  * - `prefetch` claims leases in advance while commands are quick and no other master is idle.
  * - `backlog` blocks starts while too many outcomes are waiting to be stored.
- * - `backoff` allows only an occasional claim while commands fail immediately on this host alone,
- *   until one succeeds or they fail everywhere.
- * - `failures` allows only retries while they could reach --max-failures, until one succeeds or
- *   they all fail.
+ * - `backoff` allows only an occasional claim if commands fail immediately on this host but work
+ *   elsewhere. It ends when a command succeeds here, or when commands fail on all hosts.
+ * - `failures` holds back new items if failure of the pending retries would trigger --max-failures.
+ *   A success lifts the hold.
  */
 import { CommitPath } from '../commit/commit.ts';
 import { invariant } from '../../base/errors/assert.ts';
@@ -57,14 +57,14 @@ import { handledElsewhere } from '../../base/errors/expected-failures.ts';
 import { AttemptStart } from './attempt-start.ts';
 
 /**
- * The batching delay while all workers are busy, so that commands that end together share a
- * transaction.
+ * How long ledger writes are delayed while all workers are busy, so that commands that finish at
+ * about the same time share a transaction.
  */
 const BATCH_DELAY_MS = 80;
 
 /**
- * Near the end of the job, this many unsynced results justify an extra sync and transaction while
- * the last commands run.
+ * Published results are synced to disk in batches. Near the end of the job, a batch of at least
+ * this size is synced early, while the last commands are still running, to shorten the final sync.
  */
 const EARLY_FLUSH_MIN = 64;
 
@@ -157,8 +157,9 @@ export class Scheduler {
     this.fairShare = new FairShare({
       clock: context.clock,
       workers: context.pool.size,
-      // If workers request items explicitly, act as the only master and leave no items to the
-      // others, whose workers may never request them.
+      // Report a single master, which disables fair sharing, if workers request their items
+      // explicitly, as an agent's do. Items left for the other masters might never be requested
+      // there.
       masters: () => (this.slots.areOnRequest ? 1 : masters()),
       open: () => context.ledger.owners.openCount(),
       commandMs: () => this.prefetch.commandMs,
@@ -242,8 +243,9 @@ export class Scheduler {
   }
 
   /**
-   * True if ledger requests should be delayed for batching. In a workload that claims one item per
-   * result, the claim waits for the result so that both share a transaction.
+   * True if ledger requests should be delayed so that several share a transaction. That applies
+   * while the workers are busy. It also applies during a claim in an exploration, which claims one
+   * item after each result and writes both in one transaction.
    */
   private get mayDelayRequests(): boolean {
     const isResultDue = this.context.workload.claimsPerResult && this.claiming;
@@ -430,8 +432,8 @@ export class Scheduler {
   private releaseSurplus(): void {
     const { prefetch, queue } = this;
     const { ledger } = this.context;
-    // A program may withdraw its request for an item while the claim is in flight, and never
-    // request another.
+    // An agent's program may withdraw its request for an item while the claim is in flight. The
+    // lease would then stay in the queue forever, unless the program requested another item.
     const isUnrequested = this.slots.areOnRequest && this.slots.freeCount === 0;
     if (queue.length === 0 || !(this.areAllWorkersBusy || isUnrequested)) return;
     if (prefetch.isStuck) {
@@ -451,7 +453,8 @@ export class Scheduler {
     const ahead = this.slots.takesLeasesAhead ? this.prefetch.leaseCount() : 0;
     const free = this.slots.claimableCount(this.starting);
     if (limit === Infinity && this.failures.retriesFirst) {
-      // Prefetched leases are not counted here, so that a retry does not wait behind them.
+      // When computing the room for retries, ignore the queued leases of new items, so that a full
+      // queue does not prevent a retry from being claimed.
       const room = free + Math.min(ahead, this.context.pool.size) - this.queue.retryCount;
       if (room > 0 && this.context.ledger.claims.has('retry'))
         return this.startClaim(room, 'retry');
@@ -524,8 +527,8 @@ export class Scheduler {
   }
 
   /**
-   * Chooses the kind of items to claim. An item that must run alone comes last, and only if this
-   * master holds no lease.
+   * Chooses the kind of items to claim. An item that is suspected of crashing masters must run
+   * alone, so it is claimed only if no ordinary item is left and this master holds no lease.
    */
   private claimFilter(limit: number): ClaimFilter | null {
     const { claims } = this.context.ledger;
@@ -657,8 +660,9 @@ export class Scheduler {
     const recorded = recordEnd?.();
     if (recorded !== undefined) this.track(recorded);
     const finish = async (): Promise<void> => {
-      // Wait for `recordEnd`, because the next attempt may run on another host and reads the record
-      // that it writes.
+      // Wait for `recordEnd`, which records the state of the `--makes` paths after the command. The
+      // item's next attempt reads that record, and may start on another host as soon as this one is
+      // stored.
       if (recorded !== undefined) await recorded;
       const ended = evaluated === undefined ? result : await evaluated;
       this.context.attempts?.commandEnded(assignment, ended);

@@ -32,7 +32,9 @@ const countKinds = (kinds: readonly Kind[]): ControlAdded => {
 };
 
 /**
- * Lists the failed items of a selection, including any that a later run has temporarily set aside.
+ * Lists the failed items that were last selected in the selection with this number, or in a later
+ * one. This includes items that are temporarily set aside because a new run has not listed them
+ * yet.
  */
 const failedIn = (selector: Selector, selection: number): string[] =>
   selector.states.flatMap(({ items: { packed } }) =>
@@ -79,10 +81,12 @@ export const applyAdd = async (
 ): Promise<ControlAdded | null> => {
   if (!(await belongsTo(ports.directory, run))(selections)) return null;
   const { items, kept } = await readAddedList(ports, run.epoch, addition);
-  // `kept` lists completed calls of the Python executor whose results are reused. Such calls
-  // produce no further items, so they can be selected even without `selectsDone`. However, if the
-  // request also names a future selection that queued batch jobs will start, the calls belong only
-  // to that one and are not selected here.
+  // `kept` lists the completed calls whose results a Python executor reuses. Done items are
+  // normally selected only with `selectsDone`, because the items created from their output must be
+  // selected with them. These calls create no items, so they are exempt.
+  //
+  // The exemption does not apply if the request names a second selection, which queued batch jobs
+  // will start later. The calls then belong only to that future selection.
   if (kept !== undefined && (selectsDone || selections.length === 1)) {
     await selector.markApplied(position - 1, selector.states.keys());
     await selectReused(selector, kept);
@@ -92,9 +96,10 @@ export const applyAdd = async (
     position,
     items.map(({ item }) => item),
   );
-  // An input with the same content as another item may need a separate key (a twin key). That is
-  // known only after the call above has read the shard for that content. The twin key may belong to
-  // a different shard, which must be prepared in the same way.
+  // An item's key is normally the digest of its content. An input that duplicates another item's
+  // content under a different name gets a separate key, called a twin key. Duplicates can be
+  // detected only now that the shards have been read. A twin key may belong to a different shard,
+  // so the call above is repeated for those keys.
   const twins = items
     .map((item) => selector.keyOf(item))
     .filter((key, at) => key !== items[at]?.item);

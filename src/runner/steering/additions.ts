@@ -112,7 +112,9 @@ export interface AdditionsRun {
 }
 
 /**
- * Resolves to a predicate that tests whether items added to the given selections belong to the run.
+ * Resolves to a predicate that tests whether a list of added items belongs to this run. It takes
+ * the numbers of the selections to which the list was added, and returns true if any of them has
+ * the same input options as the run.
  */
 export const belongsTo = async (
   directory: SharedDirectory,

@@ -1,6 +1,6 @@
 /**
- * Checks that a CLI command performs before it stores a request: that it has the right cluster key,
- * and that the masters' release supports stored requests.
+ * The checks that a CLI command performs before it stores a request. The command must have the
+ * right cluster key, and the masters' release must support stored requests.
  */
 import type { ClusterKey } from '../../base/records/cluster-key.ts';
 import { refuseUsage } from '../../base/errors/errors.ts';
@@ -13,9 +13,10 @@ import { MemberWatch, type WatchPorts } from './member-watch.ts';
 const POLL_MS = 250;
 
 /**
- * Returns the cluster key to use for calls to the job's masters. They would ignore a call with the
- * wrong key, and a rejection could not be authenticated, so `given` is first compared with the
- * fingerprint that they recorded at startup. Throws E_USAGE on a mismatch.
+ * Returns the cluster key to use for calls to the job's masters. Masters silently ignore a call
+ * with the wrong key, because the caller could not authenticate their reply. To give the user a
+ * clear error, `given` is first compared with the key fingerprint that they recorded at startup.
+ * Throws E_USAGE on a mismatch.
  */
 export const resolveClusterKey = (
   directory: SharedDirectory,

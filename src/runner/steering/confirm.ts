@@ -47,8 +47,8 @@ const RETIRED = { trouble: 'the job was retired in the meantime' };
 export interface ConfirmOptions {
   readonly key: ClusterKey;
   /**
-   * Ends the wait. The abort reason completes the message "the masters did not answer", as in
-   * "within 2 s".
+   * Ends the wait. The abort reason must be a phrase such as "within 2 s", which is appended to the
+   * message "the masters did not answer".
    */
   readonly signal: AbortSignal;
   /** The output directory of the job. Only requests that change items need it. */
@@ -135,8 +135,9 @@ class Confirmer {
   }
 
   /**
-   * Reads the latest view, which may be the marker of a job that `gc` retired. A stale listing may
-   * hide recent views, so the view number stored with the request serves as a lower bound.
+   * Reads the latest view record. When `gc` retires a job, it writes a final view that only marks
+   * the retirement, so the result may be such a marker. A stale listing may hide recent views, so
+   * the view number stored with the request serves as a lower bound.
    */
   private async latestView(): Promise<View | null> {
     const listed = latestViewNumber(this.ports.directory.listFresh(layout.views) ?? []);
@@ -187,8 +188,8 @@ class Confirmer {
     do {
       const view = await this.latestView();
       const isOwn = view?.epoch === this.record.state.epoch;
-      // A queued job has no view yet. At most, there is the retirement marker of the previous job
-      // in this directory.
+      // A job whose batch jobs are still queued has no masters and no view yet. The only view that
+      // can exist then is the retirement marker of the previous job in this directory.
       if (view === null || (isRetirement(view) && !isOwn)) return NO_LIVE_MASTER;
       if (isRetirement(view) || !isOwn) return RETIRED;
       const effect = this.watch.isOver(view)

@@ -1,7 +1,11 @@
 /**
  * Follows the request log for one master throughout its lifetime, across view changes and rejoins.
- * A stop request that applies to the master aborts `leave`, `drain` or `now`, with the same effect
- * as sending a signal to `flockstep run`.
+ *
+ * A stop request that applies to the master triggers these abort signals, just as sending a signal
+ * to `flockstep run` does:
+ * - `leave`: only this master leaves the run.
+ * - `drain`: the run stops once its running commands have finished.
+ * - `now`: the running commands are also killed.
  */
 import { isFlockstepError } from '../../base/errors/errors.ts';
 import { layout } from '../../base/records/layout.ts';
@@ -59,7 +63,10 @@ export class RequestFollower {
     await this.readUntil(ports, position);
   }
 
-  /** `position` is where the log ended when root opened a view that includes this master. */
+  /**
+   * Call this when root has opened a view that includes this master. `position` is the number of
+   * the log's last entry at that time.
+   */
   async enterView(ports: LogPorts, position: number): Promise<void> {
     await this.readUntil(ports, position);
     this.memberSince ??= position;

@@ -1,11 +1,11 @@
 /**
- * Creates the ledger of a job that started without one, by appending an `open` entry to the request
- * log [P-321].
+ * Creates the ledger of a job that started without one, as a group does until its first item is
+ * added. The creation is committed by appending an `open` entry to the request log [P-321].
  *
  * This can race with a view change. The root master also appends an entry for each new view, so the
  * log decides which came first. If the ledger was opened first, the members of the new view see
- * that entry and fence the shards against older writers. If the view came first, no master of an
- * earlier view ever writes to the ledger.
+ * that entry, and write to each shard to lock out the masters of earlier views. If the view came
+ * first, no master of an earlier view ever writes to the ledger.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../coordinator/members/rules/view-change.ts';

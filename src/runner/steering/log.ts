@@ -1,9 +1,11 @@
 /**
  * The request log: a sequence of consecutively numbered files, each of which can be created only
- * once [P-244]. Creating the file commits its request. A writer that loses the race for a number
- * reads the winning record, and recomputes its own entry for the next number.
+ * once [P-244]. A file's number is its position, and creating the file commits its request. A
+ * writer that loses the race for a number reads the winning record, and recomputes its own entry
+ * for the next number.
  *
- * Each record includes the resulting state, so a reader needs only the last one.
+ * Each record also includes the state that results from all requests so far, such as whether the
+ * job is paused, so a reader needs only the last record.
  */
 import {
   FlockstepError,
@@ -96,7 +98,8 @@ const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promi
 };
 
 /**
- * Reads the last listed position of the log, and the state that applies there to the job `epoch`.
+ * Reads the log's last position, and the state of the job `epoch` at that position. If the last
+ * entry belongs to another job, the state is that of a new job.
  */
 export const readLogEnd = async (ports: LogPorts, epoch: string): Promise<LogEnd> =>
   inJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);

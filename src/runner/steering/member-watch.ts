@@ -68,7 +68,8 @@ export class MemberWatch {
     this.view = view;
     const { directory, clockLeadMs } = this.ports;
     const names = new Set(directory.listFresh(layout.registers));
-    // The clock offset is measured once for all members.
+    // The offset between this host's clock and the file system's is needed to compute each
+    // register's age. Measure it only once for all members.
     let leadMs: number | null = null;
     const ports = { ...this.ports, clockLeadMs: () => (leadMs ??= clockLeadMs?.() ?? null) };
     for (const member of view.members) {

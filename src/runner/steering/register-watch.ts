@@ -20,18 +20,22 @@ import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
 
 /** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
 const POLL_MS = { first: 25, max: 250 };
-/** The longest measured delay before a write is visible on another host (CephFS). */
+/**
+ * The longest delay that has been measured between a write and its becoming visible on another
+ * host. It occurred on CephFS.
+ */
 const VISIBILITY_MS = 5_000;
 /** On an overloaded machine, a live master may write nothing for this long. */
 export const BUSY_MS = 8_000;
 /**
- * A process must stay suspended (as by SIGSTOP) for this long to count as silent, because a
- * debugger also suspends it briefly.
+ * A master on this host counts as silent once its process has been suspended (as by SIGSTOP) for
+ * this long. Shorter suspensions are ignored, because a debugger can cause them.
  */
 const STOPPED_MS = 200;
 /**
- * The clock offset is not measured for a write more recent than this, because the measurement has
- * to write a file.
+ * A register's age is corrected for the offset between this host's clock and the file system's.
+ * Measuring that offset requires writing a file, so it is skipped if the register appears younger
+ * than this.
  */
 const RECENT_MS = 2_000;
 
@@ -136,15 +140,16 @@ export class RegisterWatch {
   private isSilent(now: number): boolean {
     const watchedMs = now - this.sinceMs;
     if (this.isStopped && watchedMs >= STOPPED_MS) return true;
-    // The file's age counts only on a local disk, because an NFS client with a timestamp delegation
-    // sets file times by its own clock.
+    // Count the file's age only on a local disk. On NFS, the server can let the writing client set
+    // file times by its own clock (a timestamp delegation), so the age may be wrong.
     return watchedMs + (this.isLocal ? (this.ageMs ?? 0) : 0) >= this.silentAfterMs;
   }
 
   private isLost(now: number): boolean {
     const { register, ttlMs } = this;
     if (ttlMs === undefined) return false;
-    // After an outage, the master's host may reach the server later than this one [P-333].
+    // Do not presume a master dead soon after a file system outage, because its host may take
+    // longer to reconnect than this one did [P-333].
     const sinceOutageMs = this.ports.outages?.sinceLastMs ?? Infinity;
     if (sinceOutageMs < RECONNECT_MS_MAX + ttlMs && !this.isMissing) return false;
     const watchedMs = register.silentForMs(now);

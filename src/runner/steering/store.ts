@@ -53,7 +53,8 @@ export const storePause = (
   store(ports, epoch, () => ({ request: paused ? { kind: 'pause' } : { kind: 'resume' } }));
 
 /**
- * Here and below, `applied` is the last log position that the ledger has applied (see
+ * Stores a request to cancel items. In this and the following functions, `applied` is the number of
+ * the last request that the ledger has applied. The new request always gets a higher number (see
  * `AppendOptions`).
  */
 export const storeCancel = (
@@ -96,8 +97,8 @@ export const storeRetry = async (
 export interface AddOptions {
   readonly retryFailed: boolean;
   /**
-   * The number of the selection that queued batch jobs will start, possibly with different input
-   * options.
+   * Set if batch jobs are queued: the number of the selection that they will start. The items are
+   * added to that selection too, because its input options may differ from the current ones.
    */
   readonly nextSelection?: number | undefined;
   readonly applied?: number | undefined;

@@ -81,9 +81,10 @@ interface Reading {
 }
 
 /**
- * Opens a `Selector` on the stored ledger of a job whose last view is `view`. Each shard is read at
- * least up to its entry in `positions`. A write throws E_EVICTED once a later view has written to
- * the shard, because the masters of that view would not notice the change [P-247].
+ * Opens the stored ledger from outside the job, and returns a `Selector` for reading and changing
+ * its items. `view` is the job's last view. Each shard is read at least up to its transaction
+ * number in `positions`. A write throws E_EVICTED once a master of a later view has written to the
+ * shard, because the running masters would not notice the change [P-247].
  */
 export const openStoredSelector = async (
   ports: LedgerPorts,
@@ -112,8 +113,8 @@ export const openStoredSelector = async (
 };
 
 /**
- * If the job started without a ledger, creates it in the job's last view, and records that view in
- * each shard that is still empty [P-321].
+ * Creates the ledger if the job started without one, as a group does. Every transaction must belong
+ * to a view, so this also writes the job's last view into each shard that is still empty [P-321].
  */
 const openDeferred = async (ports: LedgerPorts, last: View, stored: StoredLogs): Promise<void> => {
   const { epoch, view } = last;

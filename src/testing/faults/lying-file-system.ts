@@ -39,7 +39,8 @@ export interface LyingSettings {
   readonly flock?: LockMode;
   readonly fcntl?: LockMode;
   /**
-   * Breaks the proof for `--lock names`: exclusive creation of its files succeeds on every mount.
+   * With 'local', exclusive creation of the files used by `--lock names` succeeds on every mount at
+   * once, so the proof for that lock type must fail.
    */
   readonly names?: 'local';
   readonly 'content-ms'?: number;

@@ -308,7 +308,8 @@ export class SimulatedWorld {
       new SimulatedJournalFiles(context, { directory, root: SHARED_ROOT, path });
     return {
       incarnation: random.fork('incarnation').hex(16),
-      // With several clients, reads go through a server.
+      // A world with one client models a fast local disk. With several clients, reads go through a
+      // file server.
       readsQuickly: () => this.clients.length === 1,
       directory,
       locks: new SimulatedLocks(context, {
@@ -346,8 +347,9 @@ export class SimulatedWorld {
   }
 
   /**
-   * Observes the identity of a top-level directory. The inode is looked up on each call, so that a
-   * test can replace the directory and have it detected.
+   * Returns an observer that reports a top-level directory's device and inode, with which a master
+   * detects that the directory was replaced. The inode is looked up on each call, so that tests can
+   * exercise that check.
    */
   private rootObserver(
     context: ProcessContext,

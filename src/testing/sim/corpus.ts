@@ -119,7 +119,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       await this.context.pass(`scan ${name}`);
       const entry = await readWithRetry(async () => {
         let found = this.scanFile(name);
-        // Imitates retryInputRead in host/fs/content.ts.
+        // Retry a rejected file up to three times, to imitate `retryInputRead` in
+        // host/fs/content.ts.
         for (let again = 0; again < 3 && found?.kind === 'refused'; again += 1)
           found = this.scanFile(name);
         return found;
@@ -146,8 +147,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
       : isInput
         ? ([this.input, item.name as string] as const)
         : ([this.shared, layout.input(this.epoch, item.id)] as const);
-    // As in host/inputs/files/file-inputs.ts, read first, to avoid listing a large directory for each
-    // input.
+    // Try to read an input directly before falling back to `readWhenVisible`, which lists its
+    // possibly large directory. host/inputs/files/file-inputs.ts does the same.
     const seen = isInput ? directory.readFresh(path, Number.MAX_SAFE_INTEGER) : null;
     const bytes =
       seen ?? (await this.readWhenVisible(directory, path, isInput ? 0 : VISIBILITY_WAIT_MS));

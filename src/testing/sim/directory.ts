@@ -463,7 +463,8 @@ export class SimulatedDirectory implements SharedDirectory {
   }
 
   /**
-   * Reads the file back from the server. The preceding LINK request has refreshed the client's
+   * Reads the file back to determine whether this process or another one created it. The lookup
+   * uses the server's state, because on a real mount the preceding link call refreshes the client's
    * caches.
    */
   private async verify(
@@ -485,8 +486,8 @@ export class SimulatedDirectory implements SharedDirectory {
   }
 
   /**
-   * Appends in place while this process is the only writer, so that building a log takes linear
-   * time.
+   * Returns `before` with `added` appended. The buffer is reused unless it is full or another
+   * process has written to the file, so that building a log takes linear time.
    */
   private grow(path: string, before: Uint8Array, added: Uint8Array): Uint8Array {
     const length = before.length + added.length;

@@ -115,8 +115,8 @@ export interface FaultPlan {
     readonly contents: Delay;
   };
   /**
-   * The server still arbitrates during a partition: creating an existing name fails and reveals the
-   * existing file.
+   * Even during a partition, all clients use the same server. Creating a name that the other side
+   * has already created therefore fails, and makes the existing file visible.
    */
   readonly partition: Partition | null;
   /** After a failed lookup, the client caches the name as absent for this long. */
@@ -138,7 +138,11 @@ export interface FaultPlan {
   readonly lockRefresh: boolean;
   /** How long the server keeps the locks of a crashed client. */
   readonly lockSustainMs: number;
-  /** Delay and loss probability of the notifications of register writes on the same host. */
+  /**
+   * When a master writes its register, the other masters on its host are notified so that they need
+   * not wait for their next poll. This sets the delay of those notifications, and the probability
+   * that one is lost.
+   */
   readonly nudges: { readonly delayMs: Range; readonly lost: number };
   readonly workers: {
     /** The process that runs a master's commands dies instead of returning a result. */

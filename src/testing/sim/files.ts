@@ -192,8 +192,8 @@ export class SimulatedFiles {
       path: options.path,
     };
     const version = this.version<Uint8Array>(new Uint8Array(bytes), change);
-    // The first version is empty and visible to all, so that other clients can read the file before
-    // its content arrives.
+    // A new file starts with an empty version that all clients see at once. This models a client
+    // that sees the file's name before its content has arrived.
     const first = this.version<Uint8Array>(EMPTY, { ...change, client: ADMINISTRATOR });
     const content = new VersionHistory(first);
     content.push(version);

@@ -10,7 +10,10 @@ export interface Version<T> {
   readonly atMs: number;
   /** The client that wrote this version. */
   readonly writer: number;
-  /** The virtual time from which each client sees this version, if that is after `atMs`. */
+  /**
+   * For each client that sees this version late, the virtual time at which it becomes visible. All
+   * other clients see it from `atMs`.
+   */
   lateUntilMs: Map<number, number> | null;
   /** Whether this version survives a crash of its writer. */
   durable: boolean;
@@ -92,8 +95,9 @@ export class VersionHistory<T> {
   private forget(nowMs: number): void {
     const needed = Math.min(
       this.versions.findLastIndex((version) => isSeenByAll(version, nowMs)),
-      // Keep the versions that a crash can revert to. The limit models the kernel's background
-      // writeback.
+      // Also keep the versions that a crash can revert to: the last one that is sure to survive,
+      // and all later ones. Their number is capped, as if the kernel had written the older ones to
+      // disk in the background.
       Math.max(
         this.versions.findLastIndex((version) => version.durable || version.observed),
         this.versions.length - UNSYNCED_RETAINED,

@@ -89,13 +89,19 @@ export class LockTable {
     this.dropWhere((holder) => holder.process === process);
   }
 
-  /** The server drops a client's locks without notifying it, as after a partition. */
+  /**
+   * Simulates the server dropping a client's locks without notifying the client, as happens after a
+   * network partition.
+   */
   loseClient(client: number): void {
     this.dropWhere((holder) => holder.client === client);
     this.faults.note('locks lost', `client ${client}`);
   }
 
-  /** Keeps the locks of a crashed client for the plan's `lockSustainMs`. */
+  /**
+   * Makes the locks of a crashed client expire after `lockSustainMs`, a setting of the simulation's
+   * fault plan. Until then, they still exclude other processes.
+   */
   crashClient(client: number): void {
     const untilMs = this.clock.now + this.faults.plan.lockSustainMs;
     for (const holders of this.holders.values())

@@ -215,8 +215,9 @@ export class SimulatedOutputFiles implements OutputFiles {
       const node = this.#truth(source);
       if (node === null) return;
       this.#requireParent(target, 'rename');
-      // A simulated unlink is durable immediately. If it removed the target, the new link must be
-      // durable too, or a crash could leave the name missing.
+      // A rename is simulated with unlinks and a link, and a simulated unlink is durable
+      // immediately. If an old target was unlinked, the new link must therefore be durable too.
+      // Otherwise a crash could leave the target missing, which a real rename never does.
       const durable = this.#unlink(target);
       files.link(client, this.#full(target), node, { durable });
       this.#unlink(source);

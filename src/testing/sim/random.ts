@@ -78,8 +78,8 @@ export class SeededRandom implements Random {
   }
 
   /**
-   * True with the given probability. 0 and 1 draw nothing, so a disabled fault does not advance the
-   * stream.
+   * Returns true with the given probability. A probability of 0 or 1 consumes no random number, so
+   * a disabled fault does not advance the stream.
    */
   chance(probability: number): boolean {
     if (probability <= 0) return false;

@@ -33,7 +33,9 @@ export const tornRead = (parts: {
   const bytes = Uint8Array.from(newer ?? seen);
   const mixes = oldest !== undefined && oldest.length >= 2 * capacity && random.chance(0.5);
   if (mixes) {
-    // `seen` and `older` differ in one line, `older` and `oldest` in the other.
+    // Each write changes one line, so `seen` and `older` differ in one line, and `older` and
+    // `oldest` in the other. Combine the newest line of `seen` with the other line as it was in
+    // `oldest`.
     const slot = changedSlot(older, oldest, capacity);
     const mixed = new Uint8Array(seen);
     mixed.set(oldest.subarray(slot * capacity, (slot + 1) * capacity), slot * capacity);

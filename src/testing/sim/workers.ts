@@ -34,8 +34,8 @@ export interface SimulatedExecution {
   /** Default: 1. With Infinity, the command never ends. */
   readonly durationMs?: number;
   /**
-   * The command's memory use at the end of its duration. If this exceeds an enforced limit, the
-   * command is killed at that point.
+   * The memory in use when `durationMs` has elapsed. If this exceeds the assignment's memory limit,
+   * the command is reported as killed at that time.
    */
   readonly memoryBytes?: number;
   /** Together with `signal`, indicates that the kernel's OOM killer ended the command. */

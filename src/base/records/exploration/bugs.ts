@@ -34,7 +34,10 @@ export const FRAMES_MAX = 3;
 
 export const OVERFLOW = 'stack-overflow';
 export const FAILED_CHECK = 'failed-check';
-/** When stored, this type is followed by a space and the exception's class name. */
+/**
+ * The crash type of an uncaught exception. In stored records it is followed by a space and the
+ * exception's class name, if known.
+ */
 export const UNCAUGHT = 'uncaught-exception';
 
 export const splitType = (type: string): { type: string; exception?: string } =>

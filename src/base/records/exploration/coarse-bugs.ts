@@ -1,14 +1,15 @@
 /**
- * Recognizes "coarse" bugs: stored bugs that were grouped by stack trace alone. If a crash message
- * later gives a more precise cause, the bug is refined but keeps its ID.
+ * Recognizes "coarse" bugs in an exploration: stored bugs whose cause is imprecise, because their
+ * crashes were grouped by stack trace alone, without the error message. If rerunning an input later
+ * yields a more precise cause, the bug is updated but keeps its ID.
  */
 import { basename } from 'node:path';
 import { FAILED_CHECK, splitType, UNCAUGHT, type CrashCause, type CrashFrame } from './bugs.ts';
 import { isFatalHelper, isLogging } from './reporting-frames.ts';
 
 /**
- * Detects a frame that version 0.1.0 named after its source file, as in `main_rs`, because there
- * was no stack trace.
+ * Detects a placeholder stack frame from version 0.1.0. For a crash without a stack trace, that
+ * version derived a function name from the source file, such as `main_rs` from `main.rs`.
  */
 const isNamedAfterFile = ({ function: name, file }: CrashFrame): boolean =>
   file !== undefined && name === basename(file).replaceAll(/\W/g, '_');

@@ -1,7 +1,9 @@
 /**
- * Parses coverage into features. A feature is one bit of the coverage map. Each edge has eight
- * bits, one per class (range) of hit counts. The rest of the map holds signature bits, where a
- * signature is a hash of all the features of one input.
+ * Parses coverage output into features. A feature is the index of one bit in the coverage map,
+ * which has two parts:
+ * - Eight bits per edge, one for each class (range) of hit counts.
+ * - Signature bits. An input's signature is a hash of all its features, and selects one of these
+ *   bits. This detects a new combination of features that are all already known.
  *
  * Edge numbers and signatures that exceed the size of the map wrap around and share bits, as in a
  * fuzzer.
@@ -32,7 +34,10 @@ export interface Measurement {
 /** The lowest count of each class, as in AFL++. */
 const CLASS_STARTS = [1, 2, 3, 4, 8, 16, 32, 128];
 
-/** Maps each hit count to its class, up to the lowest count of the last class. */
+/**
+ * A lookup table from hit count to class, for counts up to 128. Higher counts all belong to the
+ * last class.
+ */
 const CLASS_OF = Array.from({ length: 129 }, (_, count) =>
   CLASS_STARTS.findLastIndex((start) => count >= start),
 );

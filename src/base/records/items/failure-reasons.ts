@@ -17,8 +17,8 @@ export const NOT_STARTED = 'could not be started: ';
  */
 export const NOT_COUNTED = 'not counted: ';
 /**
- * The prefix of the failure reason of a call that threw. The error itself is in the item's failure
- * record.
+ * The prefix of the failure reason when the item is a function call that threw an exception. The
+ * exception's details are in the item's failure record.
  */
 export const THREW_PREFIX = 'threw ';
 
@@ -27,13 +27,17 @@ export const THREW_PREFIX = 'threw ';
  */
 export const STOPPED = 'ended because the job was stopped';
 /**
- * The reason for a `miss` when the holder found that the input's content had changed, and added it
- * as a new item.
+ * The reason recorded when a master finds that an item's input file has changed since it was
+ * listed. The master adds the new content as a separate item, and gives up its lease on the old
+ * one.
  */
 export const INPUT_REPLACED_REASON = 'its input has another content';
 export const CANCELLED = 'cancelled on request';
 
-/** Introduces the advice within a failure reason. Reports must not truncate the text after it. */
+/**
+ * Separates the cause in a failure reason from advice on how to regenerate the item's input.
+ * Reports that shorten a reason must not truncate the advice.
+ */
 export const TO_REMAKE = '; to remake it, ';
 
 const PREFIXES = {
@@ -73,5 +77,5 @@ export const splitRemakeAdvice = (reason: string): { cause: string; advice: stri
   return { cause, advice };
 };
 
-/** Removes `NOT_RUN` from a reason that is to become part of another. */
+/** Removes the `NOT_RUN` prefix, so that the reason can be quoted inside another failure reason. */
 export const withoutNotRun = (reason: string): string => reason.replace(NOT_RUN, '');

@@ -19,9 +19,10 @@ export const rankOfName = (name: string, size: number): number =>
   size === 1 ? 0 : createHash('sha256').update(name).digest().readUInt32BE(0) % size;
 
 /**
- * Assigns a file to a rank by the digest of its origin (the path that identifies it). The ledger
- * stores that digest even for done items, so a later run can add a master's entire share to its
- * selection with a single ledger operation (`keep`).
+ * Assigns a file to a rank by the digest of its origin (the path that identifies it). This digest
+ * is used because the ledger stores it for every item, including done ones, and can therefore
+ * compute each item's share itself. A later run can then select all unchanged items of a share with
+ * one ledger operation (`keep`), instead of naming each.
  */
 export const rankOfOrigin = (origin: string, size: number): number =>
   size === 1 ? 0 : nameDigest(origin).readUInt32BE(0) % size;
@@ -33,8 +34,8 @@ export const rankOfRefusal = (
 ): number => (origin === undefined ? rankOfName(name, size) : rankOfOrigin(origin, size));
 
 /**
- * A master's share of the inputs. In a large view only the first masters list inputs, because
- * adding many inputs at once takes fewer transactions.
+ * A master's share of the inputs. Only the first MASTERS_INLINE_MAX masters get a share, because a
+ * few large shares take fewer ledger transactions to add than many small ones.
  */
 export const inputShareOf = (rank: number, masters: number): Share => ({
   rank,
@@ -64,10 +65,12 @@ export class TextsDigest {
 }
 
 /**
- * Creates the digest with which masters check that they have listed the same inputs. The digest
- * includes the partitioning rule, because releases that predate `--makes` partition by name instead
- * of by origin. A master of such a release therefore computes a different digest, and the mismatch
- * triggers a second scan, which adds any inputs that fell into nobody's share [P-155].
+ * Creates the digest with which masters check that they have listed the same inputs. If their
+ * digests differ, the inputs are scanned a second time, to add any that no master took [P-155].
+ *
+ * The digest starts with the name of the rule for dividing the inputs. Releases that predate
+ * `--makes` divide them by name instead of by origin, so a run that mixes releases could miss some.
+ * Including the rule ensures that such a run performs the second scan.
  */
 export const listingDigest = (): TextsDigest => {
   const digest = new TextsDigest();
@@ -76,10 +79,12 @@ export const listingDigest = (): TextsDigest => {
 };
 
 /**
- * Sums the reports of the masters that listed the same inputs as the root master. Returns undefined
- * until every share has been added to the ledger. `reports` is indexed by rank. No share is counted
- * twice, because only the masters that started the run report a share, and only for their first
- * scan.
+ * Totals the numbers of inputs that the masters have found and added. `reports` holds each master's
+ * counts for its own share, indexed by rank. Only reports of the same listing as the root master's
+ * are included. Returns undefined until there is one for every share.
+ *
+ * No share is counted twice, because only the masters that started the run report a share, and only
+ * for their first scan.
  */
 export const completeListing = (
   reports: readonly (ListingReport | undefined)[],

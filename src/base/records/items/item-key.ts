@@ -14,8 +14,8 @@ export const twinKey = (name: string, content: string): string =>
   hash('sha256', `flockstep-twin-v1\0${content}\0${name}`);
 
 /**
- * The content digest of an item that is a directory. Programs write into the directory, so only its
- * name counts.
+ * A substitute content digest for an input that is a directory. It depends only on the name,
+ * because commands may write into the directory, and that must not make it a different item.
  */
 export const directoryContent = (name: string): string =>
   hash('sha256', `flockstep-input-directory-v1\0${name}`);
@@ -25,8 +25,9 @@ const unhashedSuffix = (identity: string): string =>
 
 /**
  * A substitute content digest for a file that is identified by size and mtime instead of being
- * hashed. The suffix depends only on the identity, so such an item can be recognized from its key
- * even after it is done.
+ * hashed. Its last 24 digits depend only on the identity, so that `isUnhashedContent` can
+ * distinguish it from a real digest. That is needed for done items, for which the ledger retains
+ * the key but not the details of the input.
  */
 export const unhashedContent = (
   identity: string,
@@ -39,15 +40,15 @@ export const isUnhashedContent = (identity: string, content: string): boolean =>
   content.endsWith(unhashedSuffix(identity));
 
 /**
- * Caches name digests, because each is needed twice: when the input is listed, and when its batch
- * is selected.
+ * Caches name digests, because each is needed twice in quick succession: when the input is listed,
+ * and when it is added to the run's selection.
  */
 const recentDigests = new Map<string, string>();
 const RECENT_DIGESTS_MAX = 4096;
 
 /**
- * Returns a binary string, because requesting the digest as a Buffer would allocate outside Node's
- * buffer pool.
+ * Computes a name's digest as a 'binary' (latin1) string. Converting that to a Buffer uses Node's
+ * buffer pool, which is cheaper than the separate allocation made when `hash` returns a Buffer.
  */
 const digestText = (name: string): string => {
   const recent = recentDigests.get(name);

@@ -32,9 +32,9 @@ export type FailureCause = (typeof FAILURE_CAUSES)[number];
 export const ADOPTED = 'adopted';
 
 /**
- * A recorded path's `place` normally gives its position in the command. This value marks an
- * upstream step's edited output instead, which is checked for changes even though it does not
- * appear in the command.
+ * A special value for `ComparedPath.place`, which normally records where in the command a path
+ * appears. It marks an output of an upstream step that was edited after it was produced. Such a
+ * path is checked for changes even though it does not appear in the command.
  */
 export const EDITED_OUTPUT = 'edited output';
 
@@ -64,7 +64,10 @@ export const decodeFinalMessage = (message: string): FinalMessage => {
   return { restriction: null, wasNothingLeft: message === NOTHING_LEFT };
 };
 
-/** With `--with`, an item's key ends with this many digits that identify the versions of those paths. */
+/**
+ * With `--with`, the last hex digits of an item's key identify the versions of the `--with` paths.
+ * This is the number of those digits.
+ */
 export const WITH_TAG_DIGITS = 24;
 
 export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
@@ -122,16 +125,22 @@ export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
 export interface ItemState extends ItemInput {
   readonly phase: ItemPhase;
   /**
-   * The number of leases granted, which is also the latest token. It decreases only when a rerun is
-   * abandoned and the previous result restored, and then only by leases that never started a
-   * command.
+   * The number of leases granted, which is also the token of the latest lease. It normally only
+   * grows. The exception is when a rerun is abandoned and the previous result restored: the rerun's
+   * leases, which never started a command, are then subtracted.
    */
   readonly grants: number;
-  /** The grants that count against the attempt limit, which excludes released ones. */
+  /**
+   * The number of leases that count against the attempt limit. A lease that its master gave back
+   * (released) does not count.
+   */
   readonly attempts: number;
   /** The ID (incarnation) of the master that got the latest lease; '' while the item is pending. */
   readonly owner: string;
-  /** SHA-256 of the serialized result record once the item is committing, and '' before. */
+  /**
+   * SHA-256 of the serialized result record, or '' until the item reaches the phase `committing`,
+   * in which the ledger has accepted its result but the result is not yet published.
+   */
   readonly record: string;
   /** While committing: the serialized result record, if it is stored inline in the ledger. */
   readonly sealed?: string;
@@ -161,15 +170,15 @@ export interface ItemState extends ItemInput {
   /** How many times the item's command was killed because its master stopped. */
   readonly interruptions?: number;
   /**
-   * How many of those attempts were interrupted even though they had their master's entire time
-   * limit available.
+   * How many of those interruptions hit a command that had had its master's entire time limit
+   * available, which suggests that the item cannot finish within that limit.
    */
   readonly overruns?: number;
   /** The retry delay set by the last failure. Cleared by the next lease. */
   readonly delay?: Delay;
   /**
-   * For each resource with a list of increasing limits, how many of those limits the item has
-   * exceeded.
+   * `--timeout` and `--memory-per-item` can give a list of increasing limits for successive
+   * attempts. For each of them, this counts how many of the limits the item has exceeded so far.
    */
   readonly exhausted?: NonNullable<OperationOf<'fail'>['exhausted']>;
 }
@@ -193,7 +202,10 @@ export interface Lease
   readonly parameters?: Parameters;
 }
 
-/** Why a request about a lease was refused. A refused request never counts as a completion. */
+/**
+ * Why the ledger refused an operation on a lease, such as committing its result. A refused
+ * operation never counts as completing the item.
+ */
 export type LeaseRefusal = 'stale' | 'duplicate' | 'conflict' | 'unknown';
 
 export interface LedgerCounts {
@@ -213,7 +225,10 @@ export interface LedgerCounts {
   readonly delayed?: number;
 }
 
-/** A committed result whose publication must be replayed. */
+/**
+ * An item whose result is committed in the ledger, but may not have been published yet. Its
+ * publication must be repeated.
+ */
 export interface CommittingItem {
   readonly item: string;
   readonly token: number;

@@ -1,7 +1,7 @@
 /**
- * Defines how a `Cluster.map` call is stored as an item. The item has no content, because every
- * program that could run the call already has its argument. Such items are recognized by their
- * key's suffix.
+ * Defines how one function call of a `Cluster.map` is stored as an item. The argument is not stored
+ * as the item's content, because every program that could run the call already has it. Such items
+ * are recognized by a fixed suffix in their key.
  */
 import { hash } from 'node:crypto';
 
@@ -9,8 +9,8 @@ import { hash } from 'node:crypto';
 const KEY_SUFFIX = '666c6f636b6d6170';
 
 /**
- * The parameter that displays the call's argument to users. The hyphen prevents it from being
- * exported as an environment variable.
+ * The name of the item parameter that shows the call's argument to users. Parameters normally
+ * become environment variables, which the hyphen in this name prevents.
  */
 export const SHOWN_VALUE = 'map-value';
 

@@ -14,8 +14,9 @@ export interface Needs extends Resources {
   /** Overrides the job's per-attempt time limit. */
   readonly timeoutMs?: number;
   /**
-   * The full lists of increasing limits, if several values were given. `memoryBytes` and
-   * `timeoutMs` are their first entries.
+   * The increasing limits for successive attempts, if several values were given. An attempt that
+   * exceeds one limit is retried with the next. `memoryBytes` and `timeoutMs` are the first entries
+   * of these lists.
    */
   readonly memorySteps?: readonly number[];
   readonly timeoutSteps?: readonly number[];
@@ -90,8 +91,8 @@ export const subtractResources = (room: Resources, needs: Resources): Resources 
   combined((resource) => room[resource] - needs[resource]);
 
 /**
- * Drops each capacity that fits within another one. The result is short even if there are many
- * hosts.
+ * Removes each capacity that another one equals or exceeds in every resource. The remaining ones
+ * suffice to decide whether any master can run an item, and are few even if there are many hosts.
  */
 export const largestOf = (capacities: readonly Resources[]): Resources[] => {
   let largest: Resources[] = [];

@@ -10,8 +10,8 @@ import { parseJson } from '../../strings/json.ts';
 export const PYTHON_DIRECTORY = 'python';
 
 /**
- * The names of an item's two values. The hyphen prevents them from being exported as environment
- * variables.
+ * The names of an item's two values: its function and its arguments. Values normally become
+ * environment variables, which the hyphens in these names prevent.
  */
 export const FUNCTION_PARAMETER = 'python-function';
 export const ARGUMENTS_PARAMETER = 'python-arguments';
@@ -21,9 +21,12 @@ export const isWorkerCommand = (command: string): boolean =>
   command.endsWith(` {${FUNCTION_PARAMETER}} {${ARGUMENTS_PARAMETER}}`);
 
 /**
- * Each version of a call is a separate item. Its key has four parts, in hex digits: a hash of the
- * other three parts (12), the call's identity (32), its version (16) and the number of earlier
- * results (4).
+ * Builds the key of a call's item. `identity` is the same for all runs of one call, and `version`
+ * distinguishes its versions, as after the function is edited. `generation` starts at 0 and
+ * increases each time the call must run again, so that every rerun is a new item.
+ *
+ * The key has four parts, in hex digits: a hash of the other three parts (12), the identity (32),
+ * the version (16) and the generation (4).
  */
 export const callKeyOf = (identity: string, version: string, generation: number): string => {
   const parts = identity + version + generation.toString(16).padStart(4, '0');

@@ -15,8 +15,8 @@ export const NEWLINE = 0x0a;
 const HEAD_BYTES = 9;
 
 /**
- * The pseudo-tag for lines stored verbatim in the text encoding: single items, and rows of done
- * items from older versions.
+ * The tag used in memory for lines that the text encoding stores as they are, without a tag or
+ * base64. Such a line holds a single item or, in snapshots from older releases, done items.
  */
 export const UNTAGGED = 'i';
 

@@ -19,7 +19,10 @@ export const FILE = 'file';
 
 type Parameter = Parameters[number];
 
-/** Undefined unless the item is a file with values. */
+/**
+ * For an item that combines an input file with `:::` values, returns the parameter that names the
+ * file. Returns undefined for any other item.
+ */
 export const inputFileOf = (parameters?: Parameters): Required<Parameter> | undefined =>
   parameters?.find((each): each is Required<Parameter> => each.origin !== undefined);
 
@@ -29,7 +32,10 @@ export const inputFileOf = (parameters?: Parameters): Required<Parameter> | unde
  */
 export const VALUES_BYTES_MAX = 128 * 1024 - 'FLOCKSTEP_INPUT=\0'.length;
 
-/** Storing a value this long requires the format capability `long-values`. */
+/**
+ * Whether a value is too long for older releases to read. A job that stores one must be marked as
+ * requiring the format extension `long-values` (base/records/capabilities.ts).
+ */
 export const isLongValue = ({ value }: Parameter): boolean => value.length > 4096;
 
 /** The item's parameters, excluding its position. Empty for a file without values. */

@@ -28,8 +28,9 @@ export interface BatchedMail {
 }
 
 /**
- * Rebuilds the envelopes, with the key order over which their authentication codes were computed.
- * Returns null if `batch` is not a list in the legacy format.
+ * Expands one session's list into complete RPC messages (envelopes). The order of their keys must
+ * match the original, because their signatures cover the serialized text. Returns null if `batch`
+ * is not a list in the legacy format.
  */
 export const unpackBatch = (
   batch: unknown,

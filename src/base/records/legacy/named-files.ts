@@ -3,13 +3,15 @@ import type { AttemptResult, ComparedPath } from '../items/item.ts';
 import { valuesOf } from '../items/values.ts';
 
 /**
- * Converts `namedFiles`, preserving the old rules for comparing each path. The meaning depends on
- * the file's entries:
+ * Returns the paths that a result recorded for change detection, converting `namedFiles` if the
+ * result has no `paths`. The conversion preserves the old comparison rules. A file appears in
+ * `namedFiles` once or twice, and each entry may have a `written` flag:
  *
- * - One, not `written`: the command only read the file.
- * - Two, the second `written`: the command rewrote the file.
- * - One, `written`, and an item value names the file: compare with its state after the command.
- * - One, `written`, for any other file: the file is output.
+ * - One entry without the flag: the command only read the file.
+ * - Two entries, the second flagged: the command rewrote the file.
+ * - One flagged entry, and the file's name is one of the item's values: the file is compared with
+ *   its state after the command.
+ * - One flagged entry for any other file: the file is output.
  *
  * For a failed item, a value with no entry is treated as a path that did not exist.
  */

@@ -1,7 +1,8 @@
 /**
- * Upgrades old revision records. A revision is one version of a job's command. Old records omit the
- * command's programs (record version 1), its shell functions (up to 0.3.0), or the programs that
- * those functions call (up to 0.4.0).
+ * Upgrades old revision records. A revision is one version of a job's command. Its `programs` field
+ * lists the digests of the programs and shell functions that the command runs, so that edits to
+ * them can be detected. Old records omit the whole list (record version 1), the shell functions (up
+ * to 0.3.0), or the programs that those functions call (up to 0.4.0).
  */
 import type { Revision } from '../generated/revision.ts';
 import { ABSENT_PROGRAM, FUNCTION_PREFIX, SETUP_PROGRAM } from '../items/item.ts';
@@ -31,8 +32,9 @@ export const upgradeRevisions = <T extends Pick<Revision, 'sha256' | 'programs'>
         sha256 !== ABSENT_PROGRAM &&
         !own.some((each) => each.name === name && each.sha256 !== ABSENT_PROGRAM),
     );
-    // When two entries share a name, the later one wins, so a function recorded as absent stays
-    // absent.
+    // Users of this list take the last entry for each name. The revision's own entries therefore
+    // come last: a function that it recorded as absent must not be overridden by an inherited
+    // entry.
     const programs = [...inherited, ...own];
     byCommand.set(revision.sha256, programs);
     return { ...revision, programs };

@@ -1,18 +1,17 @@
 /**
- * Upgrades the rows of done items in ledger snapshots before version 5
- * (runner/ledger/rules/snapshot.ts
- * has the current format). A snapshot line is a one-letter tag followed by fixed-size rows in
- * base64.
- * The tag also shows whether each row ends with the digest of its result record. Sizes are in
- * bytes.
+ * Upgrades the rows of done items in ledger snapshots before version 5. A snapshot stores the state
+ * of all items in a shard; runner/ledger/rules/snapshot.ts has the current format.
  *
- *   version   tag   tag with records   fields of a row
+ * A line of done items is a one-letter tag followed by fixed-size rows in base64, one row per item.
+ * The tag identifies the version, and whether each row ends with the digest of the item's result
+ * record. Sizes are in bytes.
+ *
+ *   version   tag   tag with digests   fields of a row
  *   1         d     r                  key (32) ‖ token (4)
  *   2 to 4    e     s                  key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16)
  *
  * Later versions only append fields, in which zeros mean "not recorded", so the upgrade pads each
- * row
- * with zeros.
+ * row with zeros.
  */
 const RECORD_BYTES = 32;
 

@@ -5,10 +5,17 @@
 
 const ACCEPTED = /^([0-9a-f]{64})\.([0-9]{1,10})$/;
 
-/** `names` is the listing of the epoch's directory. */
+/**
+ * Whether the job is paused. `names` lists the entries of the job's directory, which is named after
+ * its epoch.
+ */
 export const hasPauseMark = (names: readonly string[]): boolean => names.includes('paused');
 
-/** `names` is the listing of additions/. */
+/**
+ * Returns the accepted `add` requests, given the entries of the additions/ directory. The items of
+ * a request are in `<id>.json`, and the marker `<id>.<N>` means that they were accepted into
+ * selection N.
+ */
 export const acceptedAdditions = (
   names: readonly string[],
 ): { readonly addition: string; readonly selections: readonly number[] }[] => {

@@ -46,11 +46,17 @@ export const SET_BY_SHELL = new RegExp(
 );
 /** The variables that `cd` and `pushd` set. */
 export const DIRECTORY_VARIABLES = names('DIRSTACK OLDPWD PWD dirstack');
-/** Commands that can print variables, or the text of the script, without an expansion. */
+/**
+ * Commands that can print variable values or parts of the script even though their arguments
+ * contain no `$name`. For example, `set` alone prints all variables.
+ */
 export const PRINT_STATE = names(`
   alias declare export hash history jobs local printenv readonly set trap typeset`);
 
-/** Matches a shell, or a builtin that evaluates an argument when given a certain option. */
+/**
+ * Matches the name of a command that evaluates an argument only when given a certain option, as in
+ * `sh -c` or `printf -v`.
+ */
 export const EVALUATOR_BY_OPTION =
   /(?<![\w.-])(?:(?:r?ba|da|a|z|m?k)?sh|SHELL|BASH|compgen|export|mapfile|printf|readarray|readonly|test)(?![\w./-])/;
 /** Matches a command that may evaluate its arguments. */

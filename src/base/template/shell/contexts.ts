@@ -1,6 +1,9 @@
 /**
- * Decides which text can safely be substituted for each placeholder in a shell script. Each
- * occurrence (a site) collects restrictions (`limits`) according to how the script uses it.
+ * Prevents shell injection through placeholders, by deciding which text can safely be substituted
+ * for each one in a shell script. Each occurrence of a placeholder (a site) collects restrictions
+ * (`limits`) according to how the script uses it. Quoting alone is not enough, because the shell
+ * evaluates some words a second time: as code (`eval`), or as arithmetic, where an array subscript
+ * such as `a[$(cmd)]` runs a command.
  *
  * Special characters are allowed only in words whose use is recognized here, such as a program's
  * argument, a redirection target or a variable's value. All other words accept only plain text, as
@@ -206,7 +209,9 @@ class ScriptAnalyzer {
     if (this.whole.flow.functions.has(name)) this.call(rest, redirections);
     if (first.text === '[' || (isLiteral(first) && builtins.isBuiltin(name, this.shell)))
       return this.builtin(name, rest, redirections);
-    // bash allows spaces in a subscript, and treats {name} before < or > as a variable.
+    // What looks like a command name may still be an assignment. bash allows spaces in a subscript,
+    // so `a[1 + 2]=x` spans several words, and a placeholder may supply the variable's name.
+    // Likewise, `{name}` directly before < or > names a variable (`mayBeVariable` below).
     if (/^[\w\0]+\[|^[\w\0]+\+?=/.test(first.text)) return this.variableNames(words);
     // Inside eval, the variable name of an assignment may come from an expansion.
     if (ASSIGNMENT.test(name.replaceAll(EXPANDED, '_'))) this.whole.flow.assign(UNNAMED, [first]);
@@ -225,7 +230,10 @@ class ScriptAnalyzer {
     this.program(words, redirections);
   }
 
-  /** A function may run its arguments as a command. */
+  /**
+   * Handles a call to a function that the script defines. The function may run its arguments as a
+   * command, so `f eval …` is also analyzed as `eval …`.
+   */
   private call(words: readonly Word[], redirections: readonly Redirection[]): void {
     this.whole.flow.assign(POSITIONAL_PARAMETERS, words);
     if (words[0]?.value === 'eval') this.invocation(words, redirections);
@@ -347,7 +355,9 @@ class ScriptAnalyzer {
 
   private declaration(builtin: string, words: readonly Word[]): void {
     const options = valuesOf(words).filter((value) => /^[-+]/.test(value));
-    // `export -n` only removes the export.
+    // Options such as -i (integer) and -n (nameref) make the shell evaluate the assigned values, so
+    // assume this of every option that is not known to be harmless. `export` is exempt, because its
+    // -n only unexports a variable.
     const isNumeric = /[^-+aAglprux]/.test(options.join('')) && builtin !== 'export';
     // Once a nameref is declared, any variable may alias any other.
     if (isNumeric && options.join('').includes('n'))
@@ -356,8 +366,9 @@ class ScriptAnalyzer {
       const name = /^\w+/.exec(word.value)?.[0] ?? '';
       if (isNumeric) this.whole.numeric.add(name);
       if (/a/i.test(options.join(''))) this.whole.arrays.add(name);
-      // The builtin parses the subscript after quote removal, so substituted text could close the
-      // bracket.
+      // Treat anything but a simple assignment as a computed variable name. For example, in
+      // `declare "a[{}]=x"`, the builtin parses the subscript after the quotes are removed, so a
+      // `]` in the substituted text would end the subscript.
       if (!/^\w+(?:\[\w+\])?\+?=/.test(word.value)) {
         this.variableNames([word]);
         if (!/^[-+]?\w*$/.test(word.value)) this.whole.flow.assign(UNNAMED, [word]);
@@ -368,7 +379,11 @@ class ScriptAnalyzer {
     }
   }
 
-  /** `test` evaluates only the operand of -v, but any non-literal word could expand to -v. */
+  /**
+   * Handles `test` and `[`. The operand of -v is a variable name, whose subscript is evaluated. The
+   * same may apply after any non-literal word, which could expand to -v. zsh and ksh also evaluate
+   * the operands of numeric comparisons.
+   */
   private test(words: readonly Word[]): void {
     for (const [at, word] of words.entries()) {
       const before = words[at - 1];
@@ -425,15 +440,16 @@ class ScriptAnalyzer {
 }
 
 /**
- * Whether any word matches `pattern`. In `${name:-word}`, the hyphen is separated from `word`
- * first.
+ * Whether any word matches `pattern`. Inserts a space after `:-` first, so that `${x:-eval}`
+ * matches as `eval` rather than `-eval`.
  */
 const mentions = (words: readonly Word[], pattern: RegExp): boolean =>
   words.some(({ text }) => pattern.test(text.replaceAll(/\$\{\w+:?-/g, '$& ')));
 
 /**
- * Returns the words that may be evaluated by a command whose `name` is computed from the words in
- * `origins`.
+ * For a command with a computed name, such as `$cmd a b`, returns the words that it might evaluate
+ * as code. `rest` holds its arguments, and `origins` the words of the script from which the value
+ * of `name` may come.
  */
 const mayBeEvaluated = (name: Word, origins: Word[], rest: readonly Word[]): readonly Word[] => {
   if (mentions(origins, builtins.EVALUATOR_BY_OPTION)) {

@@ -24,10 +24,13 @@ const keyOf = (variable: string): string =>
 
 export const wordReading = (variables: string[]): Word => ({ ...newWord(), variables });
 
-/** A word that holds what the command prints. */
+/** Returns a synthetic word that stands for the command's output, like `$(command)`. */
 export const outputOf = (command: Command): Word => ({ ...newWord(), commands: [command] });
 
-/** Whether the input comes from the script itself, and not from a file. */
+/**
+ * Whether a redirection supplies input from the script itself (a here-document, here-string or
+ * `<(…)`) rather than from a file.
+ */
 export const givesText = ({ operator, target }: Redirection): boolean =>
   operator.startsWith('<<') || target.text.startsWith('<(');
 
@@ -43,7 +46,10 @@ const printedBy = ({ words, redirections }: Command): Word[] => {
 const printing = (commands: readonly Command[]): Command[] =>
   commands.filter(({ isPiped }, at) => !isPiped || commands[at + 1]?.words[0]?.value !== 'wc');
 
-/** The variables that a command may print although none of its words expands them. */
+/**
+ * The variables that a command may print even though its arguments do not mention them. For
+ * example, `pwd` prints PWD, and `set` prints every variable.
+ */
 const stateShownBy = ({ words }: Command, functions: ReadonlySet<string>): string[] => {
   const [name = '', ...rest] = words.map(({ value }) => value);
   if (functions.has(name) || PRINT_STATE.has(name)) return [ANYTHING];
@@ -59,7 +65,10 @@ const readsInput = ([first]: readonly Command[]): boolean => {
   return /^(?:tr .*|(?:cat|head|tail|cut|sort|sed \S+)(?: (?:-\S*|\d+|\/dev\/stdin))*)$/.test(line);
 };
 
-/** The variables that the text of a word reads when it is evaluated. */
+/**
+ * The variables that would be read if the word's value were evaluated again. For example, the
+ * single-quoted word `'$x'` reads x when passed to `eval`. In arithmetic, bare names count too.
+ */
 const namedIn = ({ value }: Word, limit: ShellRestriction): string[] => [
   ...(value.match(/(?<=\$\{?)(?:\w+|[@*])/g) ?? []),
   ...(/\$\{[!(]/.test(value) ? [ANYTHING] : []),
@@ -80,7 +89,10 @@ export class Flow {
     return this.assigned.get(keyOf(variable)) ?? [];
   }
 
-  /** Records that the shell evaluates the results of the expansions in `word`. */
+  /**
+   * Records that the shell evaluates `word` again after expanding it, as in `eval "$x"`.
+   * `applyLimits` later imposes `limit` on the placeholders whose text can end up there.
+   */
   evaluate(word: Word, limit: ShellRestriction): void {
     this.evaluated.push({ word, limit });
   }
@@ -93,8 +105,9 @@ export class Flow {
   }
 
   /**
-   * All words whose text can reach the expansions in `word`. Passing `limit` means that the text is
-   * evaluated, so variables named in it are followed too.
+   * Returns all words whose text can end up in `word` through variables or command substitutions.
+   * For example, after `a=1; b=$a`, both assignments are origins of `$b`. Pass `limit` if the
+   * resulting text is evaluated again: variables mentioned in that text are then traced too.
    */
   originsOf(word: Word, limit?: ShellRestriction): Word[] {
     const sources = new Set(this.sourcesOf(word));

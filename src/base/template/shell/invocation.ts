@@ -44,7 +44,10 @@ export interface Script {
 
 export const isShell = (name: string): boolean => SHELL.test(name);
 
-/** How many arguments after a cluster of short options are values of its -o and -O. */
+/**
+ * The number of following arguments that a cluster of short options consumes. Each -o or -O takes
+ * one, as in `-euo pipefail`.
+ */
 const valuesAfter = (cluster: string, shell: string): number =>
   // ksh and zsh treat any characters after `o` in the cluster as its value.
   /[zk]sh$/.test(shell) ? Number(/^[^o]*o$/.test(cluster)) : cluster.split(/o/i).length - 1;
@@ -82,7 +85,8 @@ export const scriptsIn = (words: readonly string[]): Script[] => {
     if (!hasScript || index >= words.length) continue;
     if (at > 0 && !isWrapped && !LOOKS_LIKE_CODE.test(words[index] as string)) continue;
     scripts.push({ index, shell });
-    // The argument after the script is its $0, which is often the name of the shell.
+    // Skip the argument after the script. It is the script's $0, often `sh`, and must not be
+    // mistaken for another shell.
     at = index + 1;
   }
   return scripts;

@@ -50,8 +50,8 @@ const SPECIAL = /[^\w@%+=:,./\u0080-\uffff-]|^=/;
 /** Matches characters that could run a command if the text were evaluated as code. */
 const EXECUTES = /[$`\\;&|<>\p{Cc}]/u;
 /**
- * Matches text that could run a command in arithmetic. That requires an expansion inside a
- * subscript, but the script itself may supply the brackets.
+ * Matches text that could run a command if evaluated as arithmetic, as `a[$(cmd)]` does. A bare
+ * `$(cmd)` matches too, because the script may put the brackets around it.
  */
 const EXECUTES_AS_NUMBER = /`|\$[({[]|[[\]].*\$|\$.*\]/s;
 /** Matches text that would change if bash expanded it a second time. */
@@ -90,7 +90,8 @@ export const LIMITS = {
   evaluatedLater: refusing('in text that is evaluated later', EXECUTES, quotedVariable),
   format: refusing('in the format of printf', /[%\\]/, (text) => `write printf '… %s …' ${text}`),
   group: refusing('in the parentheses of a pattern', EXECUTES),
-  // In an array element written as `[key]=value`, bash 5.2 inserts an extra byte before U+0001.
+  // Control characters are rejected because bash 5.2 corrupts U+0001 in an array element written as
+  // `[key]=value`, by inserting an extra byte before it.
   keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
   subscript: refusing('in text that may reach arithmetic', EXECUTES_AS_NUMBER, numberFromProgram),
@@ -119,8 +120,9 @@ export const refusingValue = (
 ): ShellRestriction => ({ where, refuses: (text) => isBad(pieces.join(text)) });
 
 /**
- * bash expands the word after `>&` a second time. A number names a descriptor there, and a final
- * hyphen closes one.
+ * The restriction for the word after `>&`. It rejects text that bash would alter, because bash
+ * expands this word twice. It also rejects words that would not be read as a file name: a number
+ * means a file descriptor, and a trailing hyphen closes one.
  */
 export const duplicationLimit = (pieces: readonly string[]): ShellRestriction => ({
   where: 'after >&',
@@ -149,7 +151,8 @@ export const hereDocumentLimit = (
     const ascii = line.slice(0, Math.max(0, line.search(/\P{ASCII}/u)));
     if (mayBeDash && /\P{ASCII}/u.test(text) && ascii !== '' && delimiter.startsWith(ascii))
       return true;
-    // Other placeholders on this line may expand to different text, so be conservative.
+    // Several placeholders on one line could together spell the delimiter. Only one replacement is
+    // known here, so reject it if it and all the literal pieces are substrings of the delimiter.
     return pieces.length > 2 && [...pieces, text].every((part) => delimiter.includes(part));
   };
   return {
@@ -172,9 +175,9 @@ const quotedOnce = (text: string, { quoting }: ShellContext): string | null => {
     case 'single':
       return insideSingleQuotes(text);
     case 'double':
-      // Use single quotes rather than backslashes: in locales such as GBK, a backslash can merge
-      // with the preceding byte. `[` is quoted because zsh reads it as a subscript after a
-      // variable.
+      // Close the double quotes, and insert the text in single quotes. Backslash escapes would be
+      // unsafe: in locales such as GBK, a backslash can merge with the preceding byte. `[` is
+      // quoted because zsh reads it as a subscript after a variable.
       return /[$`\\"[]/.test(text) ? `"'${insideSingleQuotes(text)}'"` : text;
     case 'operand':
       return text.includes(' ') ? `"${text}"` : text;

@@ -11,8 +11,9 @@ const BEFORE_COMMAND = /^(?:[!{}]|if|then|elif|else|fi|while|until|do|done|time|
 const REDIRECTION = /(?:\d+|\{\w+\})?(?:<<<|<<-?|<[&>]|>[&>|]|[<>](?!\())|&>>?/y;
 const DELIMITER = /(?:'[^'\n]*'|"[^"\\\n]*"|\\.|[^\s;&|<>()'"\\])+/y;
 /**
- * Matches a line continuation inside an operator or expansion. The shell removes it before
- * tokenizing.
+ * Matches a backslash-newline in the middle of an operator or expansion, such as between `$` and
+ * `(`. The shell joins the two halves, but this scanner does not, so it treats the rest of the
+ * script as ambiguous.
  */
 const SPLIT_TOKEN = /\$\w*\\\n[\w({['"]|\$\\\n|[<>]\\\n[<>&(|]|\(\\\n\(/;
 const COMPOUND_AFTER_NAME = /\w+[ \t]+(?=[{(]\s|(?:if|while|until|for|case|\[\[)\s)/y;

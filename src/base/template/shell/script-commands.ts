@@ -40,8 +40,9 @@ export interface ScriptCommand {
   /** The `writes` that overwrite the file rather than append to it. */
   readonly replaces?: readonly string[];
   /**
-   * This is a speculative copy of a command, resolved against an earlier directory to which the
-   * script may have returned.
+   * After a `cd`, a script may return to an earlier directory in ways that are not tracked, such as
+   * `popd` or the end of a subshell. Each later command is then listed again for every earlier
+   * directory. This flag marks those extra copies.
    */
   readonly isGuess?: boolean;
 }

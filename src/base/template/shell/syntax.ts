@@ -1,4 +1,7 @@
-/** The parts into which the scanner divides a script. */
+/**
+ * The data types for a parsed shell script: commands, words, redirections and placeholder
+ * occurrences. scanner.ts produces them.
+ */
 import type { ShellRestriction, ShellContext } from './quoting.ts';
 
 /** Stands for a placeholder in a script. No argument can contain this character. */
@@ -7,8 +10,9 @@ export const PLACEHOLDER_MARK = '\0';
 export const EXPANDED = '\u0001';
 
 /**
- * A pseudo-variable for values of unknown origin, which are assumed to contain every word of the
- * script.
+ * A pseudo-variable used when tracing where a placeholder's text can end up (flow.ts). It holds
+ * every word of the script. An expansion that cannot be analyzed is conservatively treated as
+ * reading this variable.
  */
 export const ANYTHING = '?';
 
@@ -36,11 +40,14 @@ export interface Word {
   isPattern: boolean;
   /** One entry per placeholder in `value`. */
   readonly sites: Site[];
-  /** The sites inside its `${…}` and `$'…'`. */
+  /**
+   * The placeholders inside the word's `${…}` and `$'…'` parts. They do not appear in `value`,
+   * where each such part is a single EXPANDED.
+   */
   readonly enclosedSites: Site[];
   /** The variables that it expands. */
   readonly variables: string[];
-  /** The commands of its substitutions. */
+  /** The commands inside the word's `$(…)`, backquotes and process substitutions. */
   readonly commands: Command[];
   /** The words in the parentheses of `name=(…)`. */
   readonly elements: Word[];
@@ -88,5 +95,8 @@ export const sitesOf = (word: Word): Site[] => [...word.sites, ...word.enclosedS
 export const isLiteral = ({ value, isPattern }: Word): boolean =>
   !isPattern && !value.includes(PLACEHOLDER_MARK) && !value.includes(EXPANDED);
 
-/** The variables that arithmetic would read in `text`, where they need no dollar sign. */
+/**
+ * The variables that the shell would read if it evaluated `text` as arithmetic, in which a bare
+ * name such as `n` refers to a variable.
+ */
 export const variablesIn = (text: string): string[] => text.match(/[A-Za-z_]\w*/g) ?? [];

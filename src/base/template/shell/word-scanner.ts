@@ -18,12 +18,17 @@ export const ENDS_WORD = /[ \t\n;&|<>()]/;
 const BEFORE_OPERATOR = /^(?:[!{]|\[\[|if|then|elif|else|while|until|do|for|in|time|coproc|)$/;
 const VARIABLE = /[A-Za-z_]\w*|[\d@*]/y;
 /**
- * Matches a placeholder that could extend the preceding variable name. A colon may intervene,
- * because zsh reads a letter after it as a modifier.
+ * Matches a placeholder right after a variable name, as in `$x{}`, where the substituted text could
+ * become part of the name. `$x:{}` matches too, because zsh reads a letter after the colon as a
+ * modifier.
  */
 const BEFORE_SLOT = /\d*:?(?:\\\n)*\0/y;
 const BEFORE_REDIRECTION = /[\d\0]*[<>]/y;
-/** The text of a `${…}` up to a place where a slash or a percent sign would be an operator. */
+/**
+ * Matches the part of a `${…}` that precedes a position in a pattern, as in `${x/{}/y}` or
+ * `${x%{}}`. Substituted text may need quotes there, because a slash or a leading percent sign
+ * would be read as an operator.
+ */
 const BEFORE_PATTERN = /^\w+(?:\/\/?[^/]*|%)$/;
 /**
  * Captures the parts of a `${…}` that are evaluated as arithmetic: the subscript and the offset.
@@ -189,7 +194,10 @@ export abstract class WordScanner {
     return this.ahead(/\([ \t]*\)/y) === undefined;
   }
 
-  /** Scans to the matching parenthesis. zsh can run the text of such a group. */
+  /**
+   * Scans a parenthesized group in a pattern, such as `@(a|b)`. Placeholders in it are restricted,
+   * because zsh can execute the contents of such a group.
+   */
   protected group(): void {
     const limits = [LIMITS.group];
     this.current.isPattern = true;
@@ -270,7 +278,9 @@ export abstract class WordScanner {
 
   private backquotes(isQuoted: boolean): void {
     const end = this.findUnescaped('`');
-    // The shell removes these backslashes before it parses the command.
+    // Inside backquotes, the shell removes the backslashes of these escapes before it parses the
+    // command. The scanner does not emulate that, so if any are present, placeholders accept only
+    // plain text.
     const escapes = isQuoted ? /\\[\\`$"]/ : /\\[\\`$]/;
     if (escapes.test(this.script.slice(this.at, end)))
       this.enclose(() => this.stepTo(end, 'none', [LIMITS.unknown]));
@@ -299,7 +309,8 @@ export abstract class WordScanner {
       const name = this.ahead(GIVES_VARIABLE)?.replace('!', '') ?? ANYTHING;
       this.current.variables.push(this.ahead(GIVES_NO_CODE) === undefined ? name : '');
       while (this.at < this.end && this.next !== '}') {
-        // Shells differ in whether braces nest here, and in whether single quotes are quotes.
+        // Inside `${…}`, shells disagree on whether braces nest. If the expansion is within double
+        // quotes, they also disagree on whether a single quote is a literal character.
         const rest = this.script.slice(this.at, this.end);
         if (this.next === '{' || (isQuoted && /^'(?![^'}"$`\\]*')/.test(rest))) this.ambiguous();
         if (this.quotes(limits) || this.expansion(limits, isQuoted)) continue;
@@ -308,8 +319,10 @@ export abstract class WordScanner {
       }
     });
     this.expect('}');
-    // Model the side effects as assignments. ${name:=…} assigns to `name`. ${name@P} and zsh's
-    // ${(e)name} expand a value a second time, which is as dangerous as assigning it to PS1.
+    // Emit a synthetic assignment for expansions with side effects, so that the later analysis sees
+    // them. ${name:=…} assigns to `name`. ${name@P} and zsh's ${(e)name} evaluate the value as
+    // code. They are represented as an assignment to PS1, whose value the analysis already treats
+    // as code.
     const assigned = /@P$|^\(\w*e/.test(text) ? 'PS1' : /^(\w+)(?:\[.*?\])?:?=/.exec(text)?.[1];
     if (assigned !== undefined)
       this.commands.push(

@@ -54,8 +54,9 @@ type MessageOf<T> = Extract<IterationMessage, { type: T }>;
 type Checksum = Pick<MessageOf<'state'>, 'crc32'>;
 
 /**
- * The largest state that is sent inline. It fits in a collective's envelope even after a second
- * round of JSON escaping.
+ * The largest state that is sent inside the collective's message rather than as a separate file.
+ * The limit leaves room for the state to grow when its JSON text is escaped again as a string in
+ * that message.
  */
 const INLINE_BYTES_MAX = 16 * 1024;
 
@@ -67,7 +68,7 @@ export interface ComputationContext extends GroupContext {
 interface Setback {
   /**
    * The members of the failed round. If the membership has changed by the time of the meeting, the
-   * failure is ignored.
+   * change may have caused the failure, so `failure` is not reported and the round is retried.
    */
   readonly roster: Roster;
   readonly failure?: IterationFailure;
@@ -122,8 +123,9 @@ export class Computation {
     await directory.makeDirectory(layout.iterations(epoch));
     this.program = await withRetry(directory, () => this.continuedProgram());
     let setback: Setback | null = null;
-    // Members that were started together always meet first, so that they all follow the result of
-    // rank 0's `until`.
+    // A joiner or a lone member first checks whether the computation has already finished. Members
+    // that were started together skip this check and meet, so that rank 0's `until` decides for all
+    // of them.
     const isOnItsOwn = !rosters.isFounder || rosters.first.ids.length === 1;
     let isOver = isOnItsOwn && (yield* this.takeFinished(0));
     while (!isOver) {
@@ -173,8 +175,9 @@ export class Computation {
     const continued = continuedRecord(this.iterateCall, records);
     if (continued !== undefined || caller?.legacy === undefined)
       return continued?.program ?? program;
-    // If release 0.2.0 stored this computation and all its records are damaged, use the legacy
-    // identity, so that rank 0 finds and reports the damage.
+    // No readable record matches this program. Release 0.2.0 computed program identities
+    // differently, so files may exist under that legacy identity. If they do, but none of their
+    // records is readable, adopt the legacy identity, so that rank 0 finds and reports the damage.
     const legacy = { ...program, ...caller.legacy };
     const isReadable = records.some(
       (record) => computationKey(record.program) === computationKey(legacy),
@@ -185,8 +188,8 @@ export class Computation {
   }
 
   /**
-   * Warns if the members' programs use different values. Members that were started together share
-   * an output stream, so only rank 0 warns on their behalf.
+   * Warns if the variables that `step` uses have different values on different members. Members
+   * that were started together share an output stream, so only rank 0 warns on their behalf.
    */
   private compareMembers(roster: Roster, statuses: readonly IterationStatus[]): void {
     const { rosters } = this.context;
@@ -218,9 +221,9 @@ export class Computation {
   }
 
   /**
-   * Whether this member already has the stored final state, and can skip the meeting. The meeting
-   * might never complete, because a member that joins after the final state was stored adopts that
-   * state without attending.
+   * Whether this member already has the stored final state, in which case it returns instead of
+   * going back to the meeting. A meeting needs every member, and could hang: a member that joins
+   * after the final state was stored just reads that state and never attends.
    */
   private holdsLastState({ isAfterLast = false }: Setback): boolean {
     return isAfterLast && this.finishedRecord()?.state.round === this.state.round;
@@ -305,7 +308,9 @@ export class Computation {
       const unshared = yield* this.fetchHeldState();
       if (unshared !== undefined) return this.setbackFromError(roster, unshared);
       let next = await leader?.resume(this.program, roster, this.state, damaged);
-      // A new state is verified by its CRC-32, and a resumed one by the stored SHA-256.
+      // Members verify the file of a newly computed state by its CRC-32, if they all support that.
+      // The first state in this loop is the one being resumed, which is verified by its stored
+      // SHA-256.
       let checksum: Checksum = {};
       for (let isResumed = true; ; isResumed = false) {
         const shared =

@@ -1,9 +1,9 @@
 /**
  * Decides whether two calls of `iterate` are the same computation.
  *
- * `program` identifies the program that started the computation. It never changes, because file
- * names are derived from it. `caller` describes the program that is running the computation now.
- * Release 0.2.0 and its client libraries do not set `caller`.
+ * An `Identity` has two fields. `program` identifies the program that started the computation. It
+ * never changes, because file names are derived from it. `caller` describes the program that is
+ * running the computation now. Release 0.2.0 and its client libraries do not set `caller`.
  */
 import type { Iteration } from './records.ts';
 
@@ -19,9 +19,10 @@ const PART_NAMES = {
 type Part = keyof typeof PART_NAMES;
 
 /**
- * `caller.firstParts` lists named digests, mostly of the fields of the first state. A name with
- * this prefix instead holds the digest of a whole part of the identity (see `PART_NAMES`), in a
- * form that is stable across library upgrades.
+ * Marks special entries in `caller.firstParts`. An ordinary entry holds the digest of one field of
+ * the first state. An entry named with this prefix and a key of `PART_NAMES`, such as `=first`,
+ * holds an alternative digest of that part of the identity, which is stable across library
+ * upgrades. If two identities agree on this digest, the part counts as unchanged.
  */
 export const STABLE_DIGEST_PREFIX = '=';
 
@@ -44,8 +45,8 @@ export const differingParts = (own: Identity, other: Identity): Part[] =>
   (Object.keys(PART_NAMES) as Part[]).filter((part) => !hasSame(part, own, other));
 
 /**
- * Describes how two identities differ, for example "another first state and another version". Empty
- * if `own` may continue `other`.
+ * Describes how two identities differ, for example "a different first state and a different version".
+ * Returns null if `own` may continue `other`.
  */
 export const differenceOf = (own: Identity, other: Identity): string | null =>
   differingParts(own, other)

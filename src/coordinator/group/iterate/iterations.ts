@@ -17,7 +17,10 @@ import { UsedValueCheck } from './used-values.ts';
 interface Running {
   readonly computation: Computation;
   readonly dialogue: AsyncGenerator<Instruction, Instruction, IterateReport>;
-  /** The instruction that the program is executing, or null while it waits for the next one. */
+  /**
+   * The action that the agent has instructed the program to perform, such as running `step` or
+   * `until`. Null while the program waits for its next instruction.
+   */
   action: Instruction['action'] | null;
 }
 
@@ -65,7 +68,7 @@ export class Iterations {
   }
 
   /**
-   * Called when the program leaves `iterate` before the final instruction, for example after
+   * Called when the program leaves `iterate` before the computation has ended, for example after
    * Ctrl-C.
    */
   abandon(): void {
@@ -82,7 +85,8 @@ export class Iterations {
     const { running } = this;
     if (running === null && type === 'exchange' && !this.context.rosters.isFounder)
       return perform().catch((error: unknown) => this.explainFailedCollective(error));
-    // Locks are independent of rounds, so repeating a round must not cancel a pending lock request.
+    // Lock requests bypass `inStep`, which cancels pending operations when a round is repeated.
+    // Locks are independent of rounds, so their requests must survive that.
     if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover')
       refuseUsage('recover: iterate recovers automatically; let the error propagate from the step');

@@ -31,9 +31,10 @@ export class Leader {
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /**
-   * True if the stored state is marked as final and the user has not been notified yet. The notice
-   * waits for the result of `until`, which determines whether the computation is finished or
-   * resumes.
+   * True if the stored state is marked as final and the user has not yet been told what happens
+   * next. The notice is delayed until `until` has been called on that state, because an edited
+   * program may want more rounds. It then reports either that the computation has already finished
+   * or that it resumes.
    */
   private isNoticeDue = false;
 
@@ -97,8 +98,9 @@ export class Leader {
   async save(state: State, isLast: boolean): Promise<void> {
     const { clock } = this.context;
     const { newest, members } = this;
-    // When a state is stored again, keep the record of the values that it was originally computed
-    // with.
+    // `used` lists the variables that the step uses, so that a later run can warn if they have
+    // changed. When the same round's state is stored again, keep the list from when it was
+    // computed.
     const used =
       newest?.state.round === state.round ? (newest.used ?? []) : this.iterateCall.used.values;
     const at = Math.round(clock.wall());
@@ -132,8 +134,9 @@ export class Leader {
       notify,
     });
     const round = this.newest?.state.round ?? 0;
-    // If this member has unstored rounds, store the next state immediately. If every new rank 0
-    // waited a full interval, short batch jobs would never store one.
+    // If this member has computed rounds that are not stored yet, treat the store interval as
+    // already elapsed. Otherwise the interval would restart with every new rank 0, and a series of
+    // batch jobs that are each shorter than the interval would never store a state.
     this.storedAtMs = held.round > round ? -Infinity : clock.now();
     this.isNoticeDue = this.newest?.isLast === true;
     if (held.round > 0 && !this.isNoticeDue) return;

@@ -23,7 +23,8 @@ export type MeetingDecision =
   | { readonly kind: 'failed'; readonly rank: number; readonly failure: IterationFailure };
 
 /**
- * `statuses` is indexed by rank. If programs differ, the lowest rank wins. That is the oldest
+ * `statuses` is indexed by rank. If members in the same `iterate` call run different programs, the
+ * program of the lowest rank continues and the others are refused. The lowest rank is the oldest
  * member, so a joiner cannot displace a running program.
  */
 export const decideAfterMeeting = (

@@ -23,8 +23,8 @@ const fieldsOfFirst = ({ caller }: Identity): NonNullable<Identity['caller']>['f
 };
 
 /**
- * Describes how the first state has changed, for example " (`best` is new)". Empty unless both
- * programs have described their first state.
+ * Describes how the first state has changed, for example " (`best` is new)". Returns '' unless the
+ * fields of the first state are known for both the current and the stored program.
  */
 const changesOfFirst = (own: Identity, stored: Identity): string => {
   const [now, before] = [own, stored].map(fieldsOfFirst);

@@ -1,5 +1,6 @@
 /**
- * Stores the states of one `iterate` computation [P-311, P-312].
+ * Stores the states of one `iterate` computation [P-311, P-312]. Rank 0 writes each state as a
+ * record, a JSON file that contains the state or refers to a separate file if it is large.
  *
  * Records are numbered consecutively, and each number can be created only once. A new rank 0 starts
  * by copying the newest record to the next number. Success proves that it has seen the latest
@@ -26,8 +27,9 @@ import {
 import type { MemberLink } from '../member-link.ts';
 
 /**
- * More records than states are retained, so that a directory listing that is a few rounds stale
- * still leads to the newest record.
+ * How many record files are retained. This exceeds `RETAINED_STATES` because a host's directory
+ * listing may be a few rounds stale. The newest record in such a listing should still exist, so
+ * that the host can read it and continue from there to the later ones.
  */
 const RETAINED_RECORDS = 8;
 
@@ -99,7 +101,10 @@ export class StateStore {
     if (newest !== undefined) await this.append(newest, failure);
   }
 
-  /** Moves the file of a new state out of `payloads/`, which `gc` empties. */
+  /**
+   * Moves the file of a new state into the store. The file was written to `payloads/`, the
+   * directory for values in transit, where `gc` would delete it.
+   */
   async adopt(state: State): Promise<void> {
     const file = stateValueFile(state);
     if (file === undefined) return;

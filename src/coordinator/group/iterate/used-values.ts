@@ -10,10 +10,14 @@ type UsedValues = NonNullable<Iteration['used']>;
 type UsedValue = UsedValues[number];
 
 /**
- * A list of this size fits in a collective's envelope even after a second round of JSON escaping.
+ * The size limit for the list of variables. The list is sent in a collective's message, and must
+ * still fit after its JSON text has been escaped again as a string.
  */
 const LIST_BYTES_MAX = 16 * 1024;
-/** Leaves room for the advice within the length of a notice. */
+/**
+ * The length limit for the list of differences in a warning. Warnings have a maximum length, and
+ * the advice that follows the list must fit too.
+ */
 const CLAUSES_CHARACTERS_MAX = 380;
 const STEP = 'the step function';
 const NUMBER_OR_BOOLEAN = /^(true|false|nan|[-+]?(inf(inity)?|[\d.]+(e[-+]?\d+)?))$/i;
@@ -67,8 +71,9 @@ export class UsedValueCheck {
   private readonly settled = new Set<string>();
 
   constructor(caller: Iteration['caller'], values: UsedValues, notify: (text: string) => void) {
-    // Include the step's digest even if this program compares code, because an edited program with
-    // `compareCode: false` may have computed some of the rounds.
+    // Track the step function's digest like a variable. This is useful even with `compareCode` on:
+    // an edited program may have continued the same computation with `compareCode: false`, in which
+    // case some rounds came from a different step function.
     const step = caller === undefined ? [] : [{ name: STEP, digest: caller.step }];
     this.values = bounded([...step, ...values.map(withSafeText)]);
     this.notify = notify;
@@ -95,8 +100,9 @@ export class UsedValueCheck {
   }
 
   /**
-   * Skips values that only one side has. They result from a code change, which the step function's
-   * own entry reports.
+   * Warns about variables whose values differ from those in `others`. A variable that appears in
+   * only one of the two lists is skipped. It results from a code change, which is already reported
+   * as a difference in the step function.
    */
   private compare(others: UsedValues, wording: Wording): void {
     const byName = new Map(others.map((other) => [other.name, other]));

@@ -17,9 +17,9 @@ export type LockCallOf<Type extends LockCall['type']> = Extract<LockCall, { type
 export type LockCallOutcome = LockReply | { readonly type: 'unsupported' };
 
 /**
- * Makes one lock RPC. A failure is returned as an `again` reply, because a call that may have taken
- * effect must be retried until it is answered or the callee is gone. Never settles if this member
- * shuts down first.
+ * Makes one lock RPC. A failure is returned as an `again` reply, which tells the caller to retry: a
+ * call that may have taken effect must be repeated until it is answered or the callee is gone.
+ * Never settles if this member shuts down first.
  */
 export const callLockProcedure = async (
   { link, rosters, clock }: GroupContext,

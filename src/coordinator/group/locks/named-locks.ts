@@ -66,7 +66,10 @@ export class NamedLocks {
     this.server.onView();
   }
 
-  /** Fails all pending and future waits, because the next view may drop this member at any moment. */
+  /**
+   * Fails all pending and future lock requests. This member is leaving, so the next view may drop
+   * it at any moment, and it would lose any lock that it had just acquired.
+   */
   onLeaving(): void {
     this.isLeaving = true;
     for (const { wait } of this.requests.values()) wait.cancel();

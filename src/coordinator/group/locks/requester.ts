@@ -19,7 +19,7 @@ export interface NamedLockRequest {
   readonly serial: number;
   readonly key: string;
   readonly mayWait: boolean;
-  /** Null until root has queued the request. */
+  /** The fencing token that root assigns when it queues the request. Null until then. */
   token: number | null;
   /** Resolves to the token once the lock is granted. */
   readonly outcome: Deferred<number | LockRefusal>;
@@ -75,8 +75,9 @@ export class LockRequester {
   }
 
   /**
-   * Reports this member's requests to a new root. Waits for that root's view first, so that a reply
-   * from the previous root cannot make the report incomplete.
+   * Reports this member's requests to a new root. First waits until this member has entered the new
+   * root's view, from which point it ignores replies from the previous root. Otherwise a late reply
+   * could grant a lock that is missing from the report.
    */
   async report({ view, after }: LockCallOf<'report'>, signal: AbortSignal): Promise<LockReply> {
     await this.context.rosters.reach(view, signal);
@@ -154,8 +155,9 @@ export class LockRequester {
     if (request === undefined) return;
     if (!('token' in decision)) return this.refuse(request, decision.state);
     request.token = decision.token;
-    // A grant delivered by `watch` can arrive before the reply to `update`, so queue the request
-    // only on its first decision.
+    // Add the request to `queued` only on root's first decision about it. A grant delivered by
+    // `watch` can overtake the reply to `update`, and that late reply must not mark a granted
+    // request as waiting again.
     if (this.unanswered.delete(request)) this.queued.add(request);
     if (decision.state !== 'granted') return;
     this.queued.delete(request);

@@ -65,9 +65,10 @@ export interface LifecycleState {
 export type LifecycleEvent =
   | { readonly kind: 'proved' }
   /**
-   * The proof is not valid, although the lock has not failed: a member did not answer, the proof
-   * expired or this master was stalled. `expectsViewChange` is true if a member may be dead or the server
-   * may return, so that another view can succeed. The cause E_EVICTED means that this master may have lost its leases.
+   * The proof is no longer valid, although the lock has not failed: a member did not answer, the
+   * proof expired or this master was stalled. `expectsViewChange` is true if a proof in a later
+   * view could succeed, because a dead member may be evicted or the file server may recover. If
+   * `cause` has the code E_EVICTED, this master may have lost its leases.
    */
   | {
       readonly kind: 'proof-lost';

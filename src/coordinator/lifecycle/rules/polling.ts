@@ -4,7 +4,10 @@ import { BUSY_POLL_MS, nextPollMs, type MemberIntervals } from '../../members/ru
 
 /** Initial poll interval while a worker is idle or this master waits for a peer. */
 const WAITING_POLL_MS = 25;
-/** Longest poll interval in a large view while a worker waits for the inputs to be added. */
+/**
+ * The longest poll interval in a view with many members, while a worker is waiting for the job's
+ * inputs to be added to the ledger.
+ */
 const IMPORT_POLL_MS = 500;
 
 export interface PollFacts {
@@ -30,14 +33,14 @@ export const pollIntervalFor = ({ beatMs, pollMs }: MemberIntervals, facts: Poll
   // per heartbeat is fast enough.
   if (!isRoot && facts.isRenewalDue) return HEARTBEAT_MS;
   const isAwaited = facts.isWaitingForPeers || (isRoot && facts.hasIdleWorkers);
-  // Changes to the ledger can keep resetting a member's backoff, but polling an unresponsive root
-  // quickly achieves nothing.
+  // Do not poll quickly while root is silent, because no update can arrive. The backoff alone would
+  // not ensure this, since every change to the ledger resets it.
   const isRootSilent = largeView !== null && largeView.rootSilentMs > 2 * beatMs;
   const initialMs = isAwaited && !isRootSilent ? WAITING_POLL_MS : BUSY_POLL_MS;
   const leastMs = Math.max(facts.floorMs, initialMs);
-  // Cap the interval while inputs are being added. The notification of the first items passes from
-  // root to the shard's owner and back to root before it reaches this master, and each hop adds a
-  // polling delay.
+  // Cap the interval while inputs are being added, so that workers start promptly. News of the
+  // first items takes three hops: from root to the master that owns their shard, back to root, and
+  // then to this master. Each hop adds a polling delay.
   const importMs = largeView?.awaitsItems === true ? Math.max(leastMs, IMPORT_POLL_MS) : Infinity;
   const mostMs = Math.min(isRoot ? beatMs : pollMs, importMs);
   return nextPollMs(facts.waitedMs, { leastMs, mostMs });

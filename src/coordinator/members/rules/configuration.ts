@@ -3,9 +3,9 @@
  * together if they would evaluate results differently, use different shards or renew the proof at
  * different times. Paths and worker counts may differ between hosts and are left out.
  *
- * Each option occupies its own digits of the digest, so a master can report which options differ.
- * With only 24 bits per option, collisions are possible. That is acceptable, because the digest
- * only guards against mistakes.
+ * The digest is a concatenation of short hashes, one per option, so comparing two digests shows
+ * which options differ. With as few as 24 bits per option, collisions are possible. That is
+ * acceptable, because the digest only guards against mistakes.
  */
 import { createHash } from 'node:crypto';
 
@@ -85,6 +85,7 @@ export const qualificationDigest = (configuration: {
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
     '--renew': configuration.renewals,
-    // The values that a job has if it sets no retry or memory options.
+    // Use the values of a job that sets no retry or memory options, so that a mismatch with such a
+    // job does not name these options.
     'the options for retries and memory': [undefined, [], false, []],
   });

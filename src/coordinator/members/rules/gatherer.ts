@@ -12,10 +12,13 @@
 export type Presence = 'unknown' | 'advancing' | 'silent' | 'ended';
 
 /**
- * Selects the candidates to poll from `preceding`, those that take precedence over this master as
- * the gatherer. An empty result means that all of them are dead, so this master is the gatherer.
- * For each candidate found dead, one more is polled concurrently. Records left over from earlier
- * runs are thus skipped in a logarithmic number of steps.
+ * Selects the candidates to poll in search of the gatherer. `preceding` lists, in order, the
+ * candidates that take precedence over this master, and the first live one is the gatherer. An
+ * empty result means that all of them are dead, so this master is the gatherer.
+ *
+ * The list may start with many dead candidates from earlier runs, and each takes a timeout to
+ * recognize. To avoid waiting for them one by one, the number polled at once grows with the number
+ * found dead, and so doubles with each timeout.
  */
 export const possibleGatherers = (
   preceding: readonly string[],
@@ -26,7 +29,7 @@ export const possibleGatherers = (
   let dead = 0;
   for (const incarnation of preceding) {
     const presence = presenceOf(incarnation);
-    // A silent candidate may only be stalled.
+    // Keep polling a silent candidate, because it may be stalled rather than dead.
     if (presence !== 'ended') polled.push(incarnation);
     if (presence === 'advancing') return polled;
     if (presence === 'unknown') unknown += 1;
@@ -38,9 +41,12 @@ export const possibleGatherers = (
 
 /**
  * Finds the silent candidates that belong to this run, rather than being left over from an earlier
- * one [P-21]. A candidate belongs if it acknowledged a live candidate, or another silent candidate
- * that belongs. A replacement gatherer needs this indirect evidence, because candidates acknowledge
- * only the gatherer that they were polling.
+ * one [P-21]. Candidates acknowledge each other by listing the other's id in their state files
+ * (`hasAnswered`). A silent candidate belongs to this run if it acknowledged a live candidate, or
+ * another silent candidate that belongs.
+ *
+ * The second case matters if the gatherer has died. A candidate may have acknowledged only that
+ * gatherer, and never its replacement.
  */
 export const gatheredEarlier = (
   live: readonly string[],

@@ -1,7 +1,8 @@
 /**
  * How often masters write and poll their registers (state files) [P-188]. A master that is idle or
  * has waited a long time uses intervals derived from the member TTL, which keeps the load on the
- * file server low. A waiting master backs off so that polling adds at most an eighth to its wait.
+ * file server low. A waiting master's polling interval grows to an eighth of the time that it has
+ * waited so far, so the delay that polling adds stays small relative to the wait.
  */
 import { HEARTBEAT_MS, MASTERS_INLINE_MAX } from '../../../base/records/limits.ts';
 
@@ -34,9 +35,11 @@ export const memberIntervalsFor = (memberTtlMs: number, isReadLocal: boolean): M
 };
 
 /**
- * The polling interval of masters that wait for each other in a large view; 0 in a small one.
- * Regardless of the view's size, the peers make a total of 1000 reads per second, and root makes
- * 2000. That leaves the server enough capacity for the writes that they are waiting for.
+ * The polling interval of masters that wait for each other in a large view (more than
+ * `MASTERS_INLINE_MAX` masters); 0 in a small one. The interval grows with the view, so that the
+ * load stays constant: the peers together read root's register 1000 times per second, and root
+ * makes 2000 reads per second of theirs. That leaves the server enough capacity for the writes that
+ * they are waiting for.
  */
 export const pollMsForViewSize = (masters: number, rank: number | null): number => {
   if (masters <= MASTERS_INLINE_MAX) return 0;

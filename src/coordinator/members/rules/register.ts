@@ -2,7 +2,8 @@
  * The format of a register, the file in which a master publishes its state. Each write is a frame:
  * a JSON record that includes its own digest. The file has two lines of equal capacity, padded with
  * spaces, and frame n goes to line n mod 2 [P-10]. The lines are followed by a tail whose length
- * changes with every write [P-3].
+ * changes with every write, so that other clients see a new file size and discard their cached copy
+ * [P-3].
  *
  * Guarantee: with one writer and one write at a time, a reader that sees any mixture of two
  * successive versions of the file finds at least one intact line. It never accepts a torn line,
@@ -58,8 +59,9 @@ const NEWLINE = 0x0a;
 const BRACE = 0x7d;
 
 /**
- * Caches the canonical text that precedes the `calls` field of a frame. During RPC traffic, that
- * prefix rarely changes between frames.
+ * Caches the start of a frame's canonical text (the exact JSON that its digest covers), up to the
+ * `calls` field, which holds the RPC messages. During RPC traffic, this prefix rarely changes
+ * between frames.
  */
 const heads = new WeakMap<FrameState, string>();
 
@@ -122,7 +124,10 @@ export const capacityOf = (fileBytes: number): number =>
 
 const BLANK_PAGE = Buffer.alloc(REGISTER_PAGE_BYTES, SPACE);
 
-/** Compares page by page, because a loop over bytes would cost as much as decoding the frame. */
+/**
+ * Whether the rest of a line is only padding. Compares a page at a time, because a loop over bytes
+ * would cost as much as decoding the frame.
+ */
 const isPadded = (rest: Buffer): boolean => {
   const spaces = rest.at(-1) === NEWLINE ? rest.subarray(0, -1) : rest;
   for (let at = 0; at < spaces.length; at += REGISTER_PAGE_BYTES) {
@@ -163,9 +168,9 @@ export const parseLatestRecord = <T extends { digest: string; sequence: number }
 };
 
 /**
- * A fast path for a frame whose state is the same as that of the valid frame `previous`. Parses
- * only the fields after the state, but verifies the digest of the whole text. Returns null if the
- * fast path does not apply.
+ * A fast path for decoding a frame that differs from the valid frame `previous` only in its
+ * trailing fields: `calls`, `sequence` and `digest`. Parses only those fields, but verifies the
+ * digest of the whole text. Returns null if the fast path does not apply.
  */
 const parseSuccessor = (text: string, previous: Frame): Opened<Frame> | null => {
   const head = headOf(previous);

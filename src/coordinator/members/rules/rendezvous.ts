@@ -1,12 +1,15 @@
 /**
  * Decides whether a candidate (a master waiting to enter a view) keeps waiting, proposes the next
- * view or fails. A candidate announces itself with a roster record, publishes its state in a file
- * called its register, and is identified by a random id, its incarnation.
+ * view or fails. The candidate that is deciding is called the observer. Each candidate is
+ * identified by a random id, its incarnation. It announces itself with a file called its roster
+ * record, and publishes its state in another, its register, where every write has a sequence
+ * number.
  *
  * A roster record does not prove that its process is alive. Neither do advancing sequence numbers,
  * because a dead master's last writes may appear late. A candidate counts as live once its register
- * lists the observer's incarnation [P-21]. Before a new run starts, all members of the previous
- * view must have left, failed or been silent for the member TTL on the observer's clock [P-23].
+ * lists the observer's incarnation, which it can only have learned after the observer started
+ * [P-21]. Before a new run starts, all members of the previous view must have left, failed or been
+ * silent for the member TTL on the observer's clock [P-23].
  *
  * A joiner never creates a view while a member of the latest view may be alive. It waits to be
  * admitted, and proves that it is alive by echoing a sequence number that root wrote after
@@ -206,8 +209,8 @@ export interface JoinerStatus {
 }
 
 /**
- * The candidates that `view` may admit. A mismatched candidate reports the difference itself
- * [P-177].
+ * The candidates that `view` may admit. Candidates whose options differ from the members' are
+ * skipped silently, because they detect and report the mismatch themselves [P-177].
  */
 export const compatibleJoiners = (
   view: View,

@@ -32,8 +32,8 @@ export const retirementAfter = (last: View, nonce: string): ViewBody => ({
   schema: 'flockstep-view-v2',
   epoch: last.epoch,
   view: last.view + 1,
-  // The content must be unique, so that only one concurrent `gc` concludes that it created the
-  // view.
+  // The nonce makes the content unique. If two concurrent `gc` commands wrote identical views, each
+  // could mistake the other's file for its own.
   run: `gc-${nonce}`,
   previous: last.digest,
   configuration: last.configuration,

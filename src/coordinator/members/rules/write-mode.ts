@@ -1,12 +1,12 @@
 /**
  * Chooses the write mode (stored as `carrier`) of a register, the file in which a master publishes
- * its state. Each update, or frame, is rewritten in place, written to a file with a fresh name, or
- * both [P-15 to P-17].
+ * its state. Each update is a frame with a sequence number. It is written over the existing file
+ * (`in-place`), to a new frame file (`fresh-name`), or both [P-15 to P-17].
  *
  * Neither mode is best everywhere. A rewrite appears late where clients cache data (a second on
  * GlusterFS and SMB), and a new name appears late where they cache listings (up to minutes on
- * NFSv3). So a writer starts with both, each reader reports which mode was late, and the writer
- * settles on a mode that was late for no reader.
+ * NFSv3). So a writer starts with both, each reader compares them and reports which was late, and
+ * the writer settles on a mode that was late for no reader.
  *
  * Guarantee: a mode counts as late only if a read misses a frame that the other mode has already
  * proved to exist. The delay is timed on the reader's own clock. A busy machine, slow server or

@@ -1,15 +1,17 @@
 /**
  * The digests of the lock proof, and the jittered renewal delay that is derived from one of them.
  *
- * All digests are SHA-256 in lowercase hex. The domain strings and byte layouts must not change;
- * they are pinned by the fixed test vectors in test/unit/vectors/golden.json.
+ * All digests are SHA-256 in lowercase hex. Each kind starts its input with a different fixed
+ * string (its domain). The domains and byte layouts must not change; they are pinned by the fixed
+ * test vectors in test/unit/vectors/golden.json.
  *
  * Equal inputs give equal digests on every host. The digests are unkeyed, so they do not prove
  * authenticity.
  *
  * A malformed argument is a bug and ends the process, so callers check `isGeneration` and
- * `isRenewalTiming` first. `lockIdentity` and `exchangeToken` tolerate a malformed epoch or
- * generation, because a master needs both in order to report the error.
+ * `isRenewalTiming` first. The exceptions are `lockIdentity` and `exchangeToken`, which tolerate a
+ * malformed epoch or generation. A master needs these two digests to send any proof message,
+ * including the one that reports the malformed value.
  */
 import { hash } from 'node:crypto';
 import { check } from '../../../base/errors/assert.ts';
@@ -25,7 +27,10 @@ export const isGeneration = (value: unknown): value is Generation =>
 
 const NUL = Buffer.alloc(1);
 
-/** Concatenates first, because one call per part would cost more than the hashing. */
+/**
+ * Hashes the domain and the parts. They are concatenated first, because the overhead of one hash
+ * update per part would exceed the cost of hashing.
+ */
 const sha256 = (domain: string, ...parts: readonly Uint8Array[]): Hex256 =>
   hash('sha256', Buffer.concat([Buffer.from(domain, 'ascii'), NUL, ...parts]), 'hex');
 

@@ -296,8 +296,8 @@ const failedFindings = (record: Evidence, topology: Topology): string[] => {
   if (record.transcript !== '') found.push('a failed proof cannot have a transcript digest');
   if (record.error === '') found.push('the proof is marked as failed, but records no error');
   const reached = record.phases.length;
-  // If a proof failed in its first phase, the masters never agreed on the members and their
-  // clients, so there is nothing to check the phases against.
+  // Check the sequence of phases only if the proof got past the first one. Before that, the masters
+  // have not agreed on the members and their clients, so the expected sequence is unknown.
   if (reached > 1) found.push(...phaseFindings(record, phases.slice(0, reached)));
   return found;
 };
@@ -374,8 +374,9 @@ export const verifySeries = (
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
       found.push(`${name}: comes after generation ${prior.key.generation} of its view had failed`);
-    // Retention leaves a gap after the first record. A running job may remove more while the
-    // records are read.
+    // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a long series has a
+    // gap after its first record. Half that number counts as long, because a running job may remove
+    // records while they are being read.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
     if (!mayFollowGap && key.generation > prior.key.generation + 1n)
       found.push(`${name}: the generations since ${prior.key.generation} are missing`);

@@ -69,8 +69,9 @@ export const LOCK_FAILURES = {
   missing: 'cluster lock file was missing or empty between generations',
   granted: (holder: number): string => `${LOCK_TEXTS.grantedToPeer} (master ${holder})`,
   /**
-   * The master was refused a lock that nobody holds. The server may allow each client only one lock
-   * at a time, so the other refusals do not prove mutual exclusion [P-85].
+   * The master was refused a lock that nobody holds. The server may be allowing each client only
+   * one lock at a time. In that case, being refused the locks that other masters hold does not
+   * prove mutual exclusion [P-85].
    */
   second: 'was refused a free lock: the server refuses a client that has another lock',
   foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,

@@ -4,14 +4,14 @@
  *
  * One master on each client, its representative, holds a lock of its own. All these locks are held
  * at the same time, and every other master must find them held [P-41]. Each holder writes a random
- * nonce and releases its lock. A master on another client then takes the lock, and must read that
- * nonce [P-42]. Each phase ends with a barrier at which the masters exchange messages, and the
- * number of phases is constant [P-47]. A phase's outcome depends only on those messages, so all
- * masters reach the same outcome with the same error text.
+ * nonce to its nonce file and releases its lock. A master on another client then takes the lock,
+ * and must read that nonce [P-42]. Each phase ends with an exchange, a barrier at which the masters
+ * send each other their results, and the number of phases is constant [P-47]. A phase's outcome
+ * depends only on those messages, so all masters reach the same outcome with the same error text.
  *
- * Guarantee: the counts come from messages that were actually exchanged, and a phase that fails on
- * any master ends the proof. Nothing is guaranteed about the lock between two proofs, or on a file
- * system that shows a record before it was written.
+ * Guarantee: the reported numbers of lock checks come from messages that were actually exchanged,
+ * and a phase that fails on any master ends the proof. This assumes that a message cannot be read
+ * before it is written. Nothing is guaranteed about the lock between two proofs.
  */
 import {
   isPayloadMembership,
@@ -91,10 +91,11 @@ export interface ProofLock {
  * Assigns the locks for one proof, in holder order. `generation` is the proof's number within the
  * view.
  *
- * No master holds the file that it created, and the assignment rotates with the generation [P-86].
- * This catches a client that grants certain locks locally, such as those on files that it created,
- * because it eventually has to contend for them. With two clients, each file has only one possible
- * holder. With many clients, the holders take turns across renewals unless `isWhole` is set [P-87].
+ * A faulty client may grant some locks without asking the server, for example those on files that
+ * it created. That shows only when the client tries to take such a lock while another client holds
+ * it. So no master holds the file that it created, and the assignment rotates with the generation
+ * [P-86]. With two clients, each file has only one possible holder. With many clients, the holders
+ * take turns across renewals unless `isWhole` is set [P-87].
  */
 export const locksOf = (
   representatives: readonly number[],
@@ -130,8 +131,8 @@ export const areHoldersOf = (
   });
 
 /**
- * Returns the masters whose free lock files this representative creates and keeps open: all masters
- * on the preceding client.
+ * Returns the masters for which the representative `rank` creates a free lock's file and keeps it
+ * open. These are all masters on the client of the previous representative in the list.
  *
  * A free lock is an uncontended lock that a master takes to show that it is not simply refused
  * every lock. Its file must be open on a second client, or the lock might be granted without asking
@@ -165,7 +166,10 @@ export const LOCK_PHASES = [
  * answers in this phase [P-39].
  */
 export const ATTESTATION = 'attested';
-/** Replaces `open` with `--lock names`: all masters race to create the same name [P-105]. */
+/**
+ * The phase that takes the place of `open` when `--lock names` is used: all masters race to create
+ * the same name [P-105].
+ */
 const RACE = 'raced';
 export type ProofPhase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typeof RACE;
 
@@ -205,7 +209,10 @@ export interface Counts {
   readonly rounds: number;
   readonly contentionChecks: number;
   readonly releaseChecks: number;
-  /** Locks whose next holder read, by at least one method, what was written under them. */
+  /**
+   * The number of locks whose next holder read the previous holder's nonce, by at least one read
+   * method.
+   */
   readonly visibilityChecks: number;
   readonly identityChecks: number;
 }
@@ -293,7 +300,7 @@ const reason = (error: string): string => (error === '' ? 'no reason given' : er
 
 /**
  * Evaluates a phase. A malformed message is reported first, then the lowest rank's failure.
- * Timeouts come last, so that a hung call on one master cannot hide a wrong answer on another.
+ * Timeouts come last, so that a hung call on one master cannot hide a real lock failure on another.
  */
 export const evaluatePhase = (
   progress: ProofProgress,
@@ -342,14 +349,15 @@ const advance = (
         ? moved({ nonceFiles: announced })
         : refuse('two masters announced the same nonce file');
     case RACE: {
-      // In place of a nonce, each master announces the winner that it read.
+      // In this phase, a message's `nonce` field holds the rank that its sender saw win the race.
+      // All masters must have seen the same winner.
       const winners = new Set(announced.values()).size;
       return winners === 1
         ? moved({})
         : refuse(`${NAME_WON_TWICE}: ${winners} masters won the race`);
     }
     case 'excluded': {
-      // Each master's message covers all locks except its own.
+      // Each lock was tried by every master except its holder.
       const contentionChecks = locks.length * messages.length - locks.length;
       return moved({ counts: { ...counts, contentionChecks } });
     }

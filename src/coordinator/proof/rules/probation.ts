@@ -42,8 +42,8 @@ export interface ProbationFacts {
   /** The lock types that the probation may try. */
   readonly preference: LockOption;
   /**
-   * The number of clients, including this candidate's, that have had a failure for which
-   * `mayBeRootsFault` is true.
+   * The number of clients, including this candidate's, whose probation failed in a way that root's
+   * own mount could have caused (see `mayBeRootsFault`).
    */
   readonly failedClients: number;
 }
@@ -91,9 +91,10 @@ export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): b
   facts.clients === 1 && failure.kind === 'granted-twice' && !isLocalByOption(facts, CANDIDATE);
 
 /**
- * Describes which of the two mounts is probably at fault when all members are on one client. Root
- * keeps running even if its own mount is suspected: if every mount handles locks locally, any
- * replacement would fail in the same way.
+ * Describes whether the candidate's mount or root's is probably at fault, when all members are on
+ * one client. Even if root's mount is suspected, root keeps running and only advises the user.
+ * Handing the job to the candidate might not help, because every host's mount may have the same
+ * fault.
  */
 const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);

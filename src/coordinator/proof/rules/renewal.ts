@@ -59,8 +59,9 @@ export interface RenewalState extends RenewalConstants {
 }
 
 /**
- * A renewal must end within a third of the member TTL, before any master can count as lost, unless
- * the number of clients and the directory's latency require more [P-94].
+ * Computes the renewal interval, timeout and jitter. The timeout is normally at most a third of the
+ * member TTL, so that a renewal ends before any master can count as lost. It is raised to
+ * `neededMs` if many clients or a slow directory make a proof take longer [P-94].
  */
 export const renewalTiming = (
   options: {
@@ -111,9 +112,9 @@ export const isDue = (state: RenewalState, nowSeconds: number, askedUpTo: Genera
 const AFTER_RENEWAL_SECONDS = 1;
 
 /**
- * True if a renewal that takes its full timeout would still end within root's time limit. If not,
- * the renewal can safely be skipped: a proof stays valid for one timeout after its renewal is due,
- * and root will have left by then.
+ * True if a renewal that takes its full timeout would still end within `leftSeconds`, the time
+ * until root's time limit. If not, the renewal can safely be skipped: the current proof stays valid
+ * for one more timeout after the renewal is due, and root will have left by then.
  */
 export const hasTimeForRenewal = ({ timing }: RenewalState, leftSeconds: number): boolean =>
   leftSeconds > timing.timeoutSeconds + AFTER_RENEWAL_SECONDS;
@@ -199,9 +200,11 @@ export const failed = (state: RenewalState, elapsedMs: number): RenewalState => 
 });
 
 /**
- * Counts a generation that failed without this master taking part [P-99]. Either peers reported the
- * failure, or the proof expired without a request, in which case root cannot have completed the
- * generation. Does nothing while a generation is in flight, because it is counted when it ends.
+ * Counts a generation as failed although this master never started it, so that all masters report
+ * the same counts [P-99]. This happens if peers report the failure, or if the proof expires before
+ * root's request arrives. Root cannot have completed the generation in that case, because a proof
+ * needs every master. Does nothing while a generation is in flight, because it is counted when it
+ * ends.
  */
 export const conceded = (state: RenewalState, generation: Generation): RenewalState =>
   !state.isInFlight && state.failures === 0 && generation === state.generation + 1n

@@ -30,7 +30,8 @@ const CLIENT_CHARACTERS_MAX = 255;
 export const isClient = (value: unknown): value is string =>
   typeof value === 'string' &&
   value !== '' &&
-  // A string never has more characters than code units, so short strings need not be counted.
+  // The limit is in Unicode code points. `length` counts UTF-16 code units, which is never less, so
+  // code points need to be counted only if `length` exceeds the limit.
   (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
   !value.includes('\0');
 
@@ -53,8 +54,9 @@ export interface Preconditions {
 }
 
 /**
- * The local failure that this master reports in the membership phase, or null. The order of the
- * checks decides which of several causes the peers see: an invalid epoch or generation comes first.
+ * Returns why this master cannot take part in a proof, or null. The error is sent to its peers in
+ * the proof's first phase. If several checks fail, only the first is reported, so their order
+ * matters: an invalid epoch or generation comes first.
  */
 export const preconditionError = (given: Preconditions): string | null => {
   if (!isHex256(given.epoch)) return 'invalid work epoch';
@@ -121,7 +123,10 @@ export interface ProofEvidence extends Counts {
    * renewals [P-87].
    */
   readonly holders: readonly number[];
-  /** The read methods that returned current data under every lock. */
+  /**
+   * The read methods (reopening a file, or finding a new file by listing) with which every lock's
+   * next holder saw what the previous holder wrote.
+   */
   readonly ways: readonly ReadMethod[];
 }
 
@@ -167,7 +172,10 @@ export const validateProofEvidence = (evidence: ProofEvidence): string | null =>
   return null;
 };
 
-/** What a clean result proved, and by which means. A failed result has 'none'. */
+/**
+ * What a clean result covers: masters on a single client, or masters on several clients that
+ * communicated through files. A failed result has 'none'.
+ */
 export type ProofScope = 'same-client-v1' | 'cross-client-files-v1' | 'none';
 
 export interface PhaseTime {
@@ -194,7 +202,10 @@ export interface ProofResult extends ProofEvidence, ResultFacts {
   readonly verified: boolean;
   readonly scope: ProofScope;
   readonly clients: number;
-  /** True if any member's identity was injected, in which case the result describes a test. */
+  /**
+   * True if any member used a fake client identity, as tests do to simulate several clients on one
+   * host.
+   */
   readonly syntheticTopology: boolean;
   /** The digest of the proof if verified, otherwise ''. */
   readonly transcript: string;
@@ -207,7 +218,10 @@ export interface ResultFacts {
   readonly generation: Generation;
   readonly capability: Capability | null;
   readonly phases: readonly PhaseTime[];
-  /** Set only on root, and only if the proof reached the phase that measures them. */
+  /**
+   * The write delay of each lock. Set only on root, and only if the proof reached the phase that
+   * measures these delays.
+   */
   readonly delays?: readonly WriteDelay[];
   readonly elapsedMs: number;
 }

@@ -20,8 +20,8 @@ import { boundedText } from '../../../base/strings/error-text.ts';
 import type { PhaseEvaluation } from './phases.ts';
 
 /**
- * In the order of measurement. The kind that lists the directory is last, because a listing
- * refreshes caches.
+ * The kinds of write, in the order of measurement. `created-name` is last because its readers list
+ * the directory, which refreshes their caches and would distort any later measurement.
  */
 export const VISIBILITY_KINDS = ['replaced-file', 'in-place-rewrite', 'created-name'] as const;
 export type VisibilityKind = (typeof VISIBILITY_KINDS)[number];
@@ -69,7 +69,10 @@ export interface VisibilityProgress {
   readonly representatives: readonly number[];
   /** The common base name of the current writer's files. */
   readonly name: string;
-  /** The nonce of the current write; '' if the write failed. */
+  /**
+   * The random value that the writer has just written, and that the readers wait to see; '' if the
+   * write failed.
+   */
   readonly nonce: string;
   /** Errors by rank; '' or absent means none. An error lasts until the next writer's turn. */
   readonly errors: ReadonlyMap<number, string>;

@@ -5,8 +5,8 @@
  * - a generation record (stored as `life`), created each time a process opens either log.
  *
  * A segment is replayed on its own, with the same recovery code that a running master uses. The
- * states of procedures are not shown, because computing them requires reducer functions from the
- * user's program.
+ * states of procedures are not shown. The journal stores changes to a state (effects), and applying
+ * them requires a function (the reducer) that only the user's program has.
  */
 import { isCallOutboxSession } from '../../../base/records/generated/call-outbox-session.ts';
 import { recoverOutbox } from '../rules/requester/outbox.ts';

@@ -38,8 +38,9 @@ export interface WaitingMail {
 export const ANNOUNCEMENTS_MAX = 4096;
 
 /**
- * The number of announcements at which a frame may be full. This many are sure to fit in
- * `CALL_ROOM_BYTES`, alongside root's list of which members are calling which.
+ * A frame with at least this many announcements may have run out of space for more. Up to this many
+ * always fit in the register's space for RPC (`CALL_ROOM_BYTES`), even beside root's list of which
+ * members are calling which.
  */
 const CROWDED_ENTRIES = 80;
 
@@ -54,7 +55,10 @@ const LIST_BYTES = 2;
 const entryBytes = (mail: WaitingMail, envelopeBytes: number): number =>
   KEYS_BYTES + mail.peer.length + mail.kind.length + mail.name.length + envelopeBytes;
 
-/** Whether the text is an object in canonical form. Any other text would invalidate its frame. */
+/**
+ * Whether the text is a JSON object in canonical form, meaning that parsing and reserializing it
+ * yields the same text. Embedding any other text would make the whole frame invalid.
+ */
 export const isCanonicalObject = (text: string): boolean => {
   const value = parseJson(text);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return false;
@@ -67,8 +71,9 @@ export const envelopeText = (envelope: object): string => JSON.stringify(envelop
 const readEnvelopes = new WeakMap<object, string>();
 
 /**
- * Reads an envelope that was parsed as part of a frame. Only the first reader gets the parsed value,
- * because a procedure may modify its arguments and then be tried again.
+ * Returns the text of a message that was parsed as part of a frame. The first call also returns the
+ * parsed value as `source`, to save parsing it again. Later calls return only the original text,
+ * because a procedure may have modified its arguments in that value.
  */
 export const readEnvelope = (envelope: object): EnvelopeText => {
   const known = readEnvelopes.get(envelope);

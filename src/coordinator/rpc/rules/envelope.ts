@@ -37,7 +37,8 @@ export interface Principal {
 const isPrimitive = (value: unknown): boolean => typeof value !== 'object' || value === null;
 
 /**
- * Serializes a JSON value with sorted keys. It recurses, so the caller must have limited the depth.
+ * Serializes a JSON value with sorted keys. The function is recursive, so the caller must first
+ * reject deeply nested values.
  */
 export const sortedText = (value: unknown): string => {
   if (isPrimitive(value)) return JSON.stringify(value) ?? 'null';
@@ -54,10 +55,12 @@ export const sortedText = (value: unknown): string => {
 };
 
 /**
- * The work digest: a SHA-256 of the program, version, procedure, principal and all of the call's
- * steps (operations) except the `sequence` header [P-206]. A retry may therefore differ in its
- * transaction id (`xid`), its signature (`verifier`), the order of its keys, and the header's
- * `highest`, `acknowledgedGeneration` and `cacheThis`.
+ * The work digest identifies what a call asks for, so that the callee can recognize a retry
+ * [P-206]. It is a SHA-256 of the program, version, procedure, principal and the call's steps
+ * (operations). The header step, `sequence`, which carries the session and slot, is left out.
+ *
+ * A retry may therefore differ in its transaction id (`xid`), its signature (`verifier`), the order
+ * of its keys, and the header's `highest`, `acknowledgedGeneration` and `cacheThis`.
  */
 export const workDigestOf = (
   { program, version, procedure, steps }: Pick<Call, 'program' | 'version' | 'procedure' | 'steps'>,
@@ -103,10 +106,10 @@ export const isSameAddress = (a: SlotAddress, b: SlotAddress): boolean =>
 /**
  * The name of a call, which its answers share. No two calls have the same name.
  *
- * An `opening` is a request outside any session: `tag` identifies the sending process, and `number`
- * counts its openings. It has no header and exactly one step: exchange-id, create-session,
- * destroy-session or destroy-client. Because it needs no slot, a session can be destroyed even when
- * all its slots are in use.
+ * Most calls are named after their slot address. An `opening` is a request outside any session:
+ * `tag` identifies the sending process, and `number` counts that process's openings. An opening has
+ * no header and exactly one step: exchange-id, create-session, destroy-session or destroy-client.
+ * Because it needs no slot, a session can be destroyed even when all its slots are in use.
  */
 export type MailName =
   | ({ readonly kind: 'slot' } & SlotAddress)

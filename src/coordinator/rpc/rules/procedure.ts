@@ -4,8 +4,9 @@
  *
  * - `none` only reads, so there is nothing to recover.
  * - `journal` changes the callee's state, in the same commit that stores the reply.
- * - `marked` has an external effect, which is stored with the request's mark (its unique id). The
- *   effect is committed, then applied. Recovery reapplies it if the mark is missing.
+ * - `marked` changes something external, and records the request's mark (its unique id) there as
+ *   evidence. The callee first commits a description of the effect, and then applies it. After a
+ *   crash, it applies the effect unless it finds the mark.
  * - `outside` has an external effect without a mark. The callee durably records its intent, runs
  *   the procedure, and then commits. After a crash in between, the procedure never reruns, and its
  *   caller gets `unknown`.

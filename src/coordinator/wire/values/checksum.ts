@@ -20,8 +20,8 @@ export interface ChecksumVerifier {
 }
 
 /**
- * Skips empty parts: an empty array may have a null data pointer, which makes zlib reset the
- * checksum to 0.
+ * Adds `part` to a running CRC-32. Empty parts are skipped: an empty array may have a null data
+ * pointer, which makes zlib reset the checksum to 0.
  */
 export const extendCrc32 = (sum: number, part: Uint8Array): number =>
   part.length === 0 ? sum : crc32(part, sum);

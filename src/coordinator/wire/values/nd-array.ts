@@ -50,8 +50,8 @@ const holds = (array: ArrayBufferView, type: ElementType): boolean =>
   (array as NumericArray)[Symbol.toStringTag] === ELEMENTS[type][0].name;
 
 /**
- * A typed array's native element type. Native types come first in the table, so a `Uint8Array`
- * yields `uint8` rather than `bool`.
+ * The default element type of a typed array. Several element types can share an array class, and
+ * the first in `ELEMENTS` wins: a `Uint8Array` yields `uint8` rather than `bool`.
  */
 export const elementTypeOf = (array: ArrayBufferView): ElementType | null =>
   (Object.keys(ELEMENTS) as ElementType[]).find((type) => holds(array, type)) ?? null;

@@ -1,7 +1,11 @@
 /**
- * The packed form of a value (docs/reference/agent.md): one line of JSON, followed by the raw bytes
- * of its arrays. The line holds the parts of the value that JSON can represent, and a mark (a path
- * and a type) for each part that it cannot. A value that would not arrive unchanged is rejected.
+ * Encodes and decodes the values that group members exchange. The packed form
+ * (docs/reference/agent.md) is one line of JSON, followed by the raw bytes of the value's typed
+ * arrays.
+ *
+ * The line holds the parts of the value that JSON can represent. For every other part, such as a
+ * typed array, a bigint or NaN, it holds a mark: an entry that gives the part's path within the
+ * value and its type. A value that the receiver could not rebuild exactly is rejected.
  */
 import { types } from 'node:util';
 import { FlockstepError, messageOf, refuseUsage } from '../../../base/errors/errors.ts';
@@ -66,8 +70,9 @@ class Walk {
     if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
     if (value === undefined) return this.mark({ type: 'undefined' }, undefined);
     if (Object.is(value, -0)) return this.mark({ type: 'negative-zero' }, 0);
-    // Mark an unsafe integer as a float. JSON holds only its shortest round-trip digits, which
-    // Python would parse as a different integer.
+    // Mark a whole number beyond the safe integer range as a float. JSON writes only enough digits
+    // to identify the float, so Python would otherwise parse a different integer: 2 ** 60 is
+    // written as 1152921504606847000.
     if (Number.isInteger(value) && !Number.isSafeInteger(value))
       return this.mark({ type: 'float' }, value);
     if (Number.isFinite(value)) return value;
@@ -97,9 +102,10 @@ class Walk {
   }
 
   /**
-   * Stores the exact value, in hex, in the mark's `number` field. The JSON part is for readers that
-   * ignore that field: it holds the decimal digits or, for a huge integer, a text that makes such a
-   * reader fail instead of getting a wrong number.
+   * Encodes a bigint. Its exact value goes into the mark's `number` field, in hex. The returned
+   * JSON part is a fallback for readers that ignore that field, and is normally the integer in
+   * decimal. Above DECIMAL_BITS_MAX it is an explanatory string marked as a float, so that such a
+   * reader fails to convert it instead of getting a wrong number.
    */
   private visitInteger(value: bigint): bigint | string {
     const digits = (value < 0n ? -value : value).toString(16);

@@ -65,15 +65,16 @@ export const reduceInIsolation = <T>(
   // Among the standard globals, only `Math.random` would give each member a different result.
   if (/\brandom\b/.test(String(reducer))) return null;
   let usesOuterVariable = false;
-  // Also set a flag, because the reducer may catch the error.
+  // Called on any access to an outer variable. It sets a flag as well as throwing, because the
+  // reducer might catch the error.
   const refuse = (): never => {
     usesOuterVariable = true;
     throw new ReferenceError('the reducer uses a variable from an outer scope');
   };
   const program = new Proxy({}, { has: refuse, get: refuse, set: refuse });
   const names = Object.keys(STANDARD_NAMES).join();
-  // `with` routes every non-standard name to the proxy. The proxy is also `this`, in case the
-  // reducer is an arrow function.
+  // `with` routes every non-standard name to the proxy. The proxy is also passed as `this`, to
+  // detect an arrow function that uses the `this` of its original scope.
   const source = `with (program) return (${names}) => { 'use strict'; return (${String(reducer)}); };`;
   const outcome = callForeign(() => {
     const bind = compileFunction(source, ['program']).call(program, program) as (

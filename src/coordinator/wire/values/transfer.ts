@@ -52,8 +52,8 @@ const PART_BYTES = 4 * 1024 * 1024;
  */
 const CHUNKS_MAX = 64;
 /**
- * Simulates the JSON nesting that a request adds around a value, which counts towards the depth
- * limit.
+ * The agent limits the nesting depth of a request. These brackets are prepended to a value when
+ * checking its depth, to account for the levels that the request will add around it.
  */
 const REQUEST_LEVELS = '[[[[';
 

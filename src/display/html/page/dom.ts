@@ -76,7 +76,10 @@ export const longTable = (
   return [first, more];
 };
 
-/** A collapsed table with the data of a chart, for readers who cannot use the chart. */
+/**
+ * Returns a chart's data as a table in a collapsed `<details>` element, for users who cannot see
+ * the chart.
+ */
 export const asTable = (
   caption: string,
   titles: readonly string[],
@@ -86,7 +89,10 @@ export const asTable = (
   return el('details', {}, el('summary', {}, 'As a table'), table(caption, columns, rows));
 };
 
-/** A stacked bar; each `part` is a fraction of 1. It is decorative: the numbers are beside it. */
+/**
+ * A stacked bar, in which each `part` is a fraction of the full width. It is hidden from screen
+ * readers, because the same numbers appear next to it as text.
+ */
 export const stackedBar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {
   const element = el('span', { class: 'bar', 'aria-hidden': 'true' });
   for (const { part, kind } of parts) {

@@ -24,7 +24,10 @@ const VALUE_CHARACTERS_MAX = 30;
 const ROWS_PRINTED = 200;
 /** Delay between showing the page and building the search index. */
 const PREPARE_MS = 200;
-/** Browsers limit the height of an element. A longer table scales its scroll position instead. */
+/**
+ * The maximum height of the table in pixels, because browsers limit the height of an element. If
+ * the rows need more, each pixel of scrolling moves through them proportionally faster.
+ */
 const HEIGHT_MAX = 12_000_000;
 
 const STATUS: Readonly<Record<string, string>> = {
@@ -44,7 +47,10 @@ interface Column {
   readonly characters?: number;
 }
 
-/** Only the visible rows are in the DOM, so the browser cannot size a column by its content. */
+/**
+ * Computes a column's width in characters from its longest text, up to `most`. The browser cannot
+ * size the column itself, because only the visible rows are in the DOM.
+ */
 const widthFor = (texts: readonly string[], most: number): number =>
   Math.min(
     most,
@@ -87,7 +93,8 @@ const columnsOf = (data: ReportData): Column[] => {
       text: (mebibytes: number) => sizeText(mebibytes * 2 ** 20),
     },
   ] as const;
-  // Ignore JSON lines when sizing the column, because their fields are shown in separate columns.
+  // Ignore JSON output when sizing the "last line" column, because its fields are shown in columns
+  // of their own.
   const plainLines = lines.filter((line) => !line.startsWith('{'));
   const silentCauses = causes.filter(({ said }) => said === '').map(({ text }) => text);
   return [
@@ -124,8 +131,8 @@ const columnsOf = (data: ReportData): Column[] => {
 };
 
 /**
- * Shortens long numbers, because the browser would otherwise clip the exponent. The details pane
- * shows all digits.
+ * Returns the text of a cell. A long number is rounded to fit, because the browser would otherwise
+ * cut off its end, hiding an exponent such as `e-12`. The details pane shows all digits.
  */
 const cellOf = (text: string, className: string): string =>
   (className === 'name' ? null : shortNumber(text, NUMBER_CHARACTERS)) ?? text;
@@ -255,7 +262,7 @@ export class ItemTableView {
 
   private sort(key: SortKey): void {
     const isSame = this.order.key === key;
-    // The third click restores the order of the inputs.
+    // Repeated clicks on a heading cycle through ascending order, descending order and input order.
     if (isSame && this.order.isDescending) this.order = { key: 'input', isDescending: false };
     else this.order = { key, isDescending: isSame };
     this.drawHead();

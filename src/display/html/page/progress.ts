@@ -102,8 +102,8 @@ export const coverageSection = (
   if (coverage === undefined) return null;
   const { kept, discarded, imported } = coverage;
   const to = from + wallMs;
-  // Clamp times to the axis. An exploration evaluates children after their command exits, which may
-  // be later than the end of the axis.
+  // Clamp times to the time axis, which ends when the last command exits. Coverage can be recorded
+  // later than that, because the inputs that a command generates are evaluated after it exits.
   const at = [from, ...coverage.at.map((moment) => Math.min(to, Math.max(from, moment))), to];
   const spanned = (values: readonly number[]): number[] => [0, ...values, values.at(-1) ?? 0];
   const [edges, findings] = [spanned(coverage.edges), spanned(coverage.findings)];

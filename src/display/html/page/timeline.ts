@@ -22,7 +22,10 @@ import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 const HEIGHT = 640;
 const LANE_MAX = 12;
 const LANE_MIN = 0.5;
-/** Minimum height of a host's band, so that its name fits. */
+/**
+ * Minimum height in pixels of a band (all the lanes of one host), so that the host's name fits
+ * beside it.
+ */
 const BAND_MIN = 15;
 const GAP = 3;
 const NAME_CHARACTERS = 20;
@@ -232,7 +235,8 @@ const chartOf = (
     values: () => names,
   });
   const draw = (plot: uPlot): void => {
-    // uPlot caches the canvas state, so it must be restored.
+    // Save and restore the canvas state, because uPlot assumes that settings such as `fillStyle`
+    // are still as it left them.
     plot.ctx.save();
     drawBands(plot, bands, data.from);
     drawEvents(plot, data.events, data.from);

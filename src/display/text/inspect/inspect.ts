@@ -1,11 +1,11 @@
 /**
  * Implements `inspect`, which describes any single file that flockstep writes. `ROWS` maps each
- * `schema` value to a function that parses the record as its normal reader would, and then
- * describes it. Problems with the file are reported as `findings`.
+ * value of the `schema` field to a function that parses the record in the same way as the rest of
+ * flockstep, and then describes it. Problems with the file are reported as `findings`.
  *
- * Guarantee: a record without findings is complete and canonical, and matches its schema and
- * digest. It may still be incorrect, stale or inconsistent with other records; `verify` checks
- * that.
+ * Guarantee: a record without findings is complete, is serialized exactly as flockstep would write
+ * it, and matches its schema and digest. It may still be incorrect, stale or inconsistent with
+ * other records; `verify` checks that.
  */
 import { parseSealedRecord, type RecordKind } from '../../../base/records/envelope.ts';
 import {
@@ -100,7 +100,8 @@ const KINDS: readonly InspectorRow[] = [
   inspectorRow('overview', readableVersions(OVERVIEW), describeOverview),
   inspectorRow('register of a proof', [PROOF.schema], describeProof),
   sealedRecordRow('life of a journal', CALL_LIFE, RECORD_BYTES_MAX, describeJournalGeneration),
-  // A segment of the RPC journal is identified by the schema of its first line.
+  // A file of the RPC journal, the on-disk log of calls, holds one record per line. It is
+  // recognized by the schema of its first line.
   inspectorRow(
     'journal',
     [CALL_COMMIT.schema, CALL_SNAPSHOT.schema],
@@ -120,7 +121,9 @@ const KINDS: readonly InspectorRow[] = [
 
 const ROWS = new Map(KINDS.flatMap((kind) => kind.schemas.map((schema) => [schema, kind])));
 
-/** Every record is written with `schema` first, so even a torn record reveals its kind. */
+/**
+ * Every record is written with `schema` first, so even a partly written record reveals its kind.
+ */
 const SCHEMA_FIRST = /^[\s\0]*\{\s*"schema"\s*:\s*"([A-Za-z0-9._-]{1,64})"/;
 
 const namedSchema = (value: unknown): string | null => {
@@ -134,8 +137,9 @@ const namedSchema = (value: unknown): string | null => {
  */
 export const detectSchema = (bytes: Uint8Array): string | null => {
   const text = decodeFileText(bytes);
-  // A register (a master's state file) has two lines of equal length, and the first may be damaged.
-  // The position of the second follows from the file size, so it can be read regardless.
+  // Check first for a register (a master's state file), which must be recognized even if its start
+  // is damaged. It consists of two lines of equal length, so look for a schema at the midpoint of
+  // the file, where the second line starts.
   const capacity = Math.floor(bytes.length / 2 / REGISTER_PAGE_BYTES) * REGISTER_PAGE_BYTES;
   const second =
     capacity > 0 ? SCHEMA_FIRST.exec(decodeFileText(bytes.subarray(capacity)))?.[1] : undefined;
@@ -222,9 +226,11 @@ const inspectRecord = (
 };
 
 /**
- * Rejects an oversized file using only its size and first bytes. Returns null if the file must be
- * read. The first bytes suffice because every kind of file that can exceed EVIDENCE_BYTES_MAX
- * starts with its schema.
+ * Rejects a file that exceeds the size limit for its kind, without reading all of it. Returns null
+ * if the file must be read.
+ *
+ * A file of up to EVIDENCE_BYTES_MAX is always read. Any larger flockstep file starts with its
+ * schema, so `beginning` is enough to determine which limit applies.
  */
 export const inspectSize = (size: number, beginning: Uint8Array): Inspection | null => {
   if (size <= EVIDENCE_BYTES_MAX) return null;

@@ -109,8 +109,9 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
 };
 
 /**
- * Describes a snapshot of a ledger shard. Also handles the two related formats with the same
- * header: deltas, which hold only the changed items, and binary images.
+ * Describes a snapshot: the saved state of all items in a ledger shard. Two related formats have
+ * the same header and are also handled here. A delta holds only the items that changed, and an
+ * image is a snapshot in binary form.
  */
 export const describeSnapshot = (bytes: Uint8Array): Description | string => {
   const end = bytes.indexOf(0x0a) + 1;

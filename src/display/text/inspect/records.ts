@@ -197,7 +197,10 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
   };
 };
 
-/** Describes the register of a process that proves the lock. */
+/**
+ * Describes a `.proof` file: the separate register of a process that runs the lock proof on a
+ * master's behalf.
+ */
 export const describeProof = (bytes: Uint8Array, context: InspectContext): Description | string => {
   const latest = parseLatestRecord(bytes, PROOF);
   if (latest?.ok !== true)

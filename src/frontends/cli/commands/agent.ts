@@ -1,12 +1,14 @@
 /**
- * `agent`: one master, controlled over standard input and output by a program in any language.
+ * Implements `agent`: one master, controlled over standard input and output by a program in any
+ * language.
  *
  * Guarantees:
  * - Standard output carries only protocol messages.
- * - Input is paused while too much input or output is queued.
- * - Once its input is closed, the process ends within the shutdown grace plus a margin, not counting an
- *   outage. Once the program has died, it ends within about the member TTL, even during an outage.
- * - Informational events are dropped while the program does not read. Answers are never dropped.
+ * - Reading is paused while too much input or output is queued.
+ * - Once its input is closed, the agent exits within --shutdown-grace plus a margin. A file server
+ *   outage extends this deadline.
+ * - If the program dies, the agent exits within about --member-ttl, even during an outage.
+ * - Informational events are dropped while the program is not reading. Replies are never dropped.
  */
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
@@ -59,11 +61,14 @@ const GONE_MARGIN_MS = 10_000;
 const LOG_CLOSE_MS = 5_000;
 const PARENT_POLL_MS = 500;
 /**
- * How long to wait for a dying program to finish exiting. Its pipes close one by one, and its
- * children are reparented only afterwards.
+ * How long to wait before checking whether the program has died. An exiting process closes its
+ * pipes first, so the agent can see the end of its input before its parent process ID changes.
  */
 const DYING_MS = 500;
-/** A program that survives this long after a stop signal is assumed to have handled it. */
+/**
+ * If the program dies within this time of a stop signal, it counts as stopped rather than crashed.
+ * If it survives longer, it is assumed to have handled the signal.
+ */
 const SIGNALLED_MS = 5_000;
 
 const INFORMATIONAL: ReadonlySet<AgentMessage['type']> = new Set(['progress', 'notice', 'waiting']);
@@ -100,13 +105,15 @@ class Program {
   private signalledAtMs = Number.NEGATIVE_INFINITY;
 
   /**
-   * Call this when the first line of input arrives. By then, a wrapper that only launches the
-   * agent, such as setsid, has exited, so its exit is not mistaken for the program's.
+   * Starts polling the parent process ID, and calls `onDeath` when it changes. Call this only once
+   * the first input has arrived. By then, a wrapper that only launches the agent, such as setsid,
+   * has exited, so its exit is not mistaken for the program's.
    */
   watch(onDeath: () => void): void {
     this.parent = process.ppid;
-    // SIGURG means that the program received a stop signal (library/api/program-exit.ts). If it
-    // dies soon after, its items do not count as failed.
+    // The library sends SIGURG to the agent when the program receives a stop signal
+    // (library/api/program-exit.ts). If the program dies soon after, its items do not count as
+    // failed.
     process.on('SIGURG', () => (this.signalledAtMs = performance.now()));
     setInterval(() => {
       if (process.ppid !== this.parent) onDeath();
@@ -128,9 +135,10 @@ class Program {
   }
 
   /**
-   * Whether the program has died, as opposed to only closing the agent's input. Returns false
-   * shortly after a stop signal. The agent's parent may be a wrapper that survives, so this also
-   * tests whether the output pipe still has a reader.
+   * Whether the program has died unexpectedly, as opposed to closing the agent's input or exiting
+   * on a recent stop signal. An unchanged parent process ID is inconclusive, because the parent may
+   * be a wrapper that outlives the program. In that case, a test message shows whether the output
+   * pipe still has a reader.
    */
   async hasDied(): Promise<boolean> {
     await sleep(DYING_MS);
@@ -205,8 +213,9 @@ const openAndRun = (
 };
 
 /**
- * Forces an exit if leaving takes too long. An orderly leave needs the file server and the other
- * members, so the deadline is extended during an outage and the recovery from it.
+ * Starts a timer that forces an exit if the agent's shutdown takes too long. A clean shutdown needs
+ * the file server and the other members, so the deadline is extended during a file server outage
+ * and the recovery from it.
  */
 const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
   const boundMs = options.shutdownGraceMs + GONE_MARGIN_MS;
@@ -259,8 +268,8 @@ export const agent = async (parsed: Parsed): Promise<number> => {
         output.send(extraMember);
         if (!settings.quiet) printWarning(extraMember.text);
       }
-      // Print this here, because the program may never call another operation, and the user would
-      // then see no explanation.
+      // Under --fail-fast, print the loss of a member at once. The program may never call another
+      // operation that would report it, and the user would then see no explanation.
       if (message.type === 'notice' && message.kind === FAIL_FAST.lost) printWarning(message.text);
       if (message.type !== 'ended' || message.error === null || settings.quiet) return;
       const { code, message: text } = message.error;

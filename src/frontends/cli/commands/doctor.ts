@@ -21,8 +21,9 @@ export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<
   const examination = await examineDirectory({
     directory,
     peer,
-    // Keep the timeout for lock calls below `silenceMs`, so that the probing process can report a
-    // hung call before it is itself abandoned as unresponsive.
+    // The probes run in a child process, which is abandoned if it reports nothing for `silenceMs`.
+    // Lock calls get a shorter timeout, so that the child can report a hung call before that
+    // happens.
     timeoutMs: Math.min(PROBE_TIMEOUT_MS_DEFAULT, silenceMs / 2),
     silenceMs,
     stop: stop.drain,

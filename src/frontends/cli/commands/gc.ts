@@ -32,8 +32,9 @@ const lacksSpace = (error: unknown): boolean =>
   isFlockstepError(error) && error.code === 'E_NO_SPACE';
 
 /**
- * The fallback for a full disk. It first does the removals that need no new files, and skips the
- * `gc` lock, which would need an inode.
+ * Runs `gc` when the disk is full. A normal collection must create a few small files, so this first
+ * frees space with the removals that need none, and then tries again. It does not take the lock
+ * that excludes other `gc` commands, because creating that lock also needs an inode.
  */
 const collectWithoutRoom = async (
   ports: CollectionPorts,
@@ -59,8 +60,9 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const { replaced = false, files = false, retire = false } = values;
   const dirs = changeableDirs(jobDirsOf(parsed));
   const isDry = values.yes !== true;
-  // Remove files from the output directory only if the user named it. A coordination directory that
-  // was named directly may be a copy that no longer matches the output.
+  // Remove files from the output directory only if the user specified the job by that directory. If
+  // the user gave a coordination directory instead, it may be an old copy, whose records no longer
+  // describe the output directory.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
     refuseUsage('--replaced and --files remove results: specify the output directory of the job');

@@ -112,8 +112,8 @@ const unreadable = (path: string, why: string): FileRecord => ({
 interface InspectedFile {
   readonly record: FileRecord;
   /**
-   * Null if the file could not be read or parsed, in which case the record's headline gives the
-   * reason.
+   * The description to print. Null if the file could not be read or parsed, in which case
+   * `record.headline` gives the reason.
    */
   readonly text: string | null;
 }

@@ -1,12 +1,11 @@
 /**
- * `leases list` and `leases release`: selects leases and prints them; runner/ledger/leases.ts releases
- * them.
+ * Implements `leases list` and `leases release`. This file selects and prints the leases;
+ * runner/ledger/leases.ts releases them.
  *
- * Guarantee: nothing changes without --yes, and a lease that cannot be released is reported with
- * its own outcome.
+ * Guarantees: nothing changes without --yes, and the report gives the reason for each lease that
+ * could not be released.
  *
- * Not guaranteed: that the list is still current when it is printed, because the job may be
- * running.
+ * The job may be running, so the list can be out of date by the time it is printed.
  */
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { openCoordinationDirectory, openCoordinationForReading } from '../../../host/fs/open.ts';
@@ -104,7 +103,10 @@ const selectLeases = (
   return held;
 };
 
-/** The lifecycle and liveness of each master that holds one of the leases. */
+/**
+ * Reads each lease holder's last published state, such as "running", and whether that master is
+ * still alive.
+ */
 const readHolders = async (job: JobReader, held: readonly HeldLease[]): Promise<Holders> => {
   const { directory, ports, view } = job;
   const found = new Map<string, Holder>();

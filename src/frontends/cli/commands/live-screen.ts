@@ -47,7 +47,7 @@ export const parseKeystrokes = (text: string): string[] =>
 
 export interface ScreenListener {
   readonly key: (key: string) => void;
-  /** Called after a resize, and after the process was suspended. */
+  /** Called after a resize, and when the process resumes from suspension. */
   readonly redraw: () => void;
   readonly suspended: () => void;
 }
@@ -155,9 +155,9 @@ export class LiveScreen {
   };
 
   /**
-   * Restores the screen after SIGCONT. Raw mode is switched off and on again, because the shell may
-   * have changed the terminal's mode while this process was stopped. `suspend` normally switches it
-   * off, but does not run for SIGSTOP, which cannot be caught.
+   * Restores the screen after SIGCONT. The shell may have changed the terminal's mode while this
+   * process was stopped. After an external SIGSTOP, which bypasses `suspend`, Node still considers
+   * raw mode enabled and would not apply it again, so it is switched off first.
    */
   private readonly resume = (): void => {
     process.stdin.setRawMode(false);

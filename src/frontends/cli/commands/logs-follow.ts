@@ -57,7 +57,9 @@ const isListing = async (job: StatusFollower, epoch: string): Promise<boolean> =
 };
 
 export class ItemFollower {
-  /** Valid once `entries` has ended. */
+  /**
+   * The exit status for `logs --follow`. Read it only after the `entries` iterator has finished.
+   */
   exitCode = 0;
   /** A message to print after the output, or ''. */
   remark = '';
@@ -107,8 +109,9 @@ export class ItemFollower {
   }
 
   /**
-   * For a queued job, returns whether the query matches a waiting item. Returns null if the job was
-   * not submitted, or a master has started listing its inputs.
+   * Searches the inputs of a job that `submit` has queued. Returns 'waiting' if the query matches
+   * an item that is waiting to run, and 'other' if it does not. Returns null if the job is not
+   * queued, for example because a master has started listing its inputs.
    */
   private async queuedAs(): Promise<'waiting' | 'other' | null> {
     const queued = await QueuedJob.open(this.job.directory);

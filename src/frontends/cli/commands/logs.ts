@@ -102,8 +102,9 @@ const describeOutcome = (end: End): string => {
 type Printed = Record<'stdout' | 'stderr', number>;
 
 /**
- * Notes on output that could not be shown. `printed` counts the bytes of each stream that were shown,
- * and `referred` is the size that the stream's file should have.
+ * Returns a note for each stream of an attempt that could not be shown in full. `printed` is the
+ * number of bytes shown. Long output is stored in a separate file to which the log refers, and
+ * `referred` is that file's size according to the log.
  */
 const missingOutputNotes = (end: End, printed: Printed, referred: Printed): string[] =>
   (['stdout', 'stderr'] as const).flatMap((stream) => {
@@ -123,7 +124,10 @@ const missingOutputNotes = (end: End, printed: Printed, referred: Printed): stri
 const leftovers = ({ leftoversKilled }: End): string[] =>
   leftoversKilled === true ? ['--- the command left processes running, which were killed\n'] : [];
 
-/** A program that buffers its output writes either nothing or blocks of at least this size. */
+/**
+ * The smallest expected size of a program's stdout buffer. If a killed command wrote some output,
+ * but less than this, it was not buffering, and needs no hint about buffering.
+ */
 const BUFFER_BYTES_MIN = 4096;
 
 const bufferingNotes = ({ timedOut, signal, stdout: { bytes } }: End): string[] => {
@@ -256,9 +260,10 @@ const findLastCompletion = async (
 };
 
 /**
- * Annotates each `end` entry with two facts that the log lacks: whether leftover processes were
- * killed, and whether the command ran out of memory. The ledger has both for an item's last
- * attempt. The log index also records leftover processes.
+ * Annotates each `end` entry with two facts that the log lacks: whether the command left processes
+ * running that had to be killed, and whether it ran out of memory. The ledger has both, but only
+ * for an item's last attempt. For other attempts, the first fact comes from the index that
+ * accompanies each log.
  */
 async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncIterable<Entry> {
   const completions = new Map<string, CompletionRecord | undefined>();
@@ -327,8 +332,9 @@ const queryFailures = (job: Job): LogQuery => {
       return state === undefined ? [] : [{ item, state }];
     }),
   );
-  // A cancellation consumes a lease token, so a cancelled item's last attempt has the previous
-  // token.
+  // Find the lease token of each item's last attempt. This is normally `grants`, the item's token
+  // counter. Cancelling an item increments the counter without running an attempt, so subtract one
+  // in that case.
   const tokens = new Map(
     failed.map(({ item, state }) => [item, state.grants - (state.cancelled ? 1 : 0)]),
   );
@@ -368,9 +374,9 @@ const hasFailed = (known: Searchable & { phase?: string; status?: string }): boo
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const open = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
-  // Use the ledger's matches only if they are all in the current selection. Otherwise, an item from
-  // an earlier run could hide a done item with the same name, which only a search of the results
-  // finds.
+  // The ledger cannot find done items by name. If it only finds an item that an earlier run
+  // selected, the user may mean a current, done item with the same name. Therefore, search the
+  // results instead, unless the ledger has matches and all of them are current.
   const isPlain =
     job.output === null ||
     (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));
@@ -407,7 +413,10 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   };
 };
 
-/** Reads the ledger only if the log indexes are not enough to identify the item. */
+/**
+ * Finds the log entries for `query`, or for the failed items if it is undefined. Each log has an
+ * index of its attempts, which is tried first to avoid reading the whole ledger.
+ */
 const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> => {
   const { directory, epoch, logs } = job;
   if (query !== undefined) {
@@ -425,8 +434,9 @@ const queryJob = async (job: Job, query: string | undefined): Promise<LogQuery> 
 };
 
 /**
- * Handles queries about a queued job. Returns null unless the job has no ledger yet, or the query
- * matches submitted items that are not in the ledger.
+ * Answers a query about a job that `submit` has queued, with no entries and a message that no
+ * master has started. This applies if the job has no ledger yet, or the query matches a submitted
+ * item that is not yet in it. Otherwise, returns null, and the caller searches the logs.
  */
 const queryQueued = async (
   { dir, output }: JobDirs,

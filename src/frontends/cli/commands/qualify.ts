@@ -45,8 +45,9 @@ const optionsOf = ({ values, given }: Parsed, launched: Launched): Qualification
 };
 
 /**
- * `alter` can replace the master's interfaces to the host (ports). Tests use it to give a master a
- * different identity.
+ * Runs the command, and resolves to its exit status. Tests pass `alter` to replace the master's
+ * interfaces to the operating system (`ports`), for example to make it appear to run on another
+ * host.
  */
 export const qualify = async (
   parsed: Parsed,

@@ -50,8 +50,9 @@ type Facts = Omit<ReportFacts, 'madeAt' | 'place'> & {
 };
 
 /**
- * Returns a function that finds a failed item's error message. It reads the full record only if the
- * last line is boilerplate from a language runtime, such as the end of a backtrace.
+ * Returns a function that finds a failed item's error message. This is normally the last line of
+ * its output. If that line is boilerplate from a language runtime, such as the end of a backtrace,
+ * the function searches the item's stored output for the real message.
  */
 const messageReader = (output: string): ((result: ItemResult) => string) => {
   const lines = new LastLines(output);
@@ -81,7 +82,8 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
   const listing = plan === null ? stored : listingWithPlan(stored, plan);
   const results = {
     *[Symbol.iterator](): Generator<ItemResult> {
-      // Omit items that are set aside, to match the counts shown by `run` and `status`.
+      // List the current items, then the done items of earlier selections. Items that are set aside
+      // are omitted, to match the counts shown by `run` and `status`.
       for (const row of withProgress('building the report', listing.latest()))
         if (row.current) yield row;
       if (listing.samples().every(({ current }) => current)) return;

@@ -59,7 +59,10 @@ interface Request {
   readonly hasAllFields?: boolean;
 }
 
-/** The columns of a job, by their names. A heading may differ from the name. */
+/**
+ * The columns of a job, grouped by kind and keyed by name. If names collide, a column's heading may
+ * differ from its name, as in `(timeout)`.
+ */
 type Available = Readonly<
   Record<'builtIn' | 'parameters' | 'fields', ReadonlyMap<string, ResultColumn>>
 >;
@@ -169,7 +172,8 @@ const defaultColumns = (
     placed.push({ place: placeOf(LAST_BEFORE_PARAMETERS), columns: [...parameters.values()] });
   if (hasAllFields)
     placed.push({ place: placeOf(LAST_BEFORE_FIELDS), columns: [...fields.values()] });
-  // The sort is stable, so a column that is given another column's position comes right after it.
+  // Some entries share the `place` of the column that they should follow. They come later in
+  // `placed`, and the sort is stable, so they end up right after that column.
   return placed.sort((a, b) => a.place - b.place).flatMap(({ columns }) => columns);
 };
 

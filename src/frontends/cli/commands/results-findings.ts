@@ -12,7 +12,10 @@ import { momentText } from '../../../display/text/time.ts';
 
 const FLAGS_OF_ITEMS = ['failed', 'done', 'current', 'all', 'fields', 'export'] as const;
 const DEFAULT_COLUMNS = ['kind', 'signal', 'parent', 'found', 'fixed', 'path'];
-/** IDs can be shortened for display, because `logs` accepts a prefix. */
+/**
+ * The number of characters of an item ID that the table shows. This prefix is enough to pass to
+ * `flockstep logs`.
+ */
 const ID_CHARACTERS = 12;
 
 const columnsIn = (output: string): ResultColumn<FindingInput>[] => [

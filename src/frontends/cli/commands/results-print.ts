@@ -36,7 +36,10 @@ const OTHER_FORMS = [
   'export',
 ] as const;
 
-/** The approximate memory budget for one batch of rows. The logs are searched once per batch. */
+/**
+ * The approximate memory budget for one batch of rows. For items without a result file, stderr must
+ * be fetched from the job's logs. Batching lets one pass over the logs serve many items.
+ */
 const BATCH_BYTES = 64 * 1024 * 1024;
 const ROW_BYTES = 1024;
 const ROWS_AHEAD = 256;
@@ -68,8 +71,9 @@ const loggedBytesOf = (row: ItemResult): number =>
   ROW_BYTES + (hasLoggedErrors(row) ? (row.stderrBytes ?? 0) : 0);
 
 /**
- * A row's weight in a read-ahead batch. Rows with long output weigh more, because all output in a
- * batch is verified before any of it is printed.
+ * How much a row counts towards ROWS_AHEAD, the limit on rows that are read concurrently. All their
+ * output is verified before any is printed, so a row with long output counts as several, to limit
+ * that delay.
  */
 const weightOf = ({ stdoutBytes, stderrBytes }: ItemResult): number =>
   1 + ((stdoutBytes ?? 0) + (stderrBytes ?? 0)) / LONG_OUTPUT_BYTES;
@@ -103,7 +107,10 @@ class StoredOutputs {
     this.records = new ResultRecords(source.output);
   }
 
-  /** Skips an item whose stored output is missing or damaged. */
+  /**
+   * Yields the stored stdout and stderr of each row, in order. Skips items whose output is empty,
+   * missing or damaged.
+   */
   async *of(rows: Iterable<ItemResult>): AsyncIterable<ItemOutput> {
     const calls = callsFor(this.source.output);
     for (const batch of batchesOf(withOutput(rows), BATCH_BYTES, loggedBytesOf)) {

@@ -12,7 +12,10 @@ export type PrintableRow = Partial<Pick<ItemResult, 'status' | 'reason'>> & {
 };
 
 export interface RowFormat<Row> {
-  /** A first pass over the rows, which decides the layout. Returns false once it has seen enough. */
+  /**
+   * Called for each row before any is printed, for example to measure column widths. Returning
+   * false ends this first pass early.
+   */
   readonly scan?: (row: Row) => boolean;
   readonly header?: () => string;
   readonly line: (row: Row) => string;

@@ -47,8 +47,8 @@ interface Chosen {
 }
 
 /**
- * Filters the rows according to the flags. If several input files have the same name, each is
- * normally shown with its input directory; `keepsNames` disables this.
+ * Filters the rows according to the flags. If several input files have the same name, their input
+ * directories are added to the names to distinguish them, unless `keepsNames` is set.
  */
 const choose = (listing: ResultListing, values: FlagValues, keepsNames = false): Chosen => {
   const { failed = false, done = false, all = false, current = false } = values;
@@ -65,7 +65,10 @@ const choose = (listing: ResultListing, values: FlagValues, keepsNames = false):
 
 const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
-/** Counts the matching rows. Skips the full scan if no sample row matches. */
+/**
+ * Counts the rows that satisfy `counts`. The samples include a row of every kind that callers
+ * count, so the full scan is skipped if none of them matches.
+ */
 const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
   let count = 0;
   for (const row of samples.some(counts) ? withProgress('counting', rows) : [])
@@ -83,9 +86,10 @@ const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
 };
 
 /**
- * Reports results that are awaiting a rerun, and lost results of a job whose ledger is gone.
- * Neither kind is covered by the job's plan, which compares the stored results with the current
- * files.
+ * Most outdated and lost results are reported from `plan`, the comparison of the stored results
+ * with the current files. This function reports the two kinds that `plan` does not cover:
+ * - old results that are still shown while their items wait to run again (`retained`);
+ * - lost results of a job whose ledger was removed (`unrecorded`).
  */
 const reportUnplanned = async (
   chosen: Chosen,
@@ -123,8 +127,9 @@ const reportOutdated = async (chosen: Chosen, planned: PlannedListing): Promise<
 };
 
 /**
- * If the ledger is gone, warns about the information that is unavailable. Returns true if results
- * are known to be missing.
+ * If the job's ledger was removed, only the result files can be listed. Warns about the
+ * consequences, for example that --all has no effect. Returns true if results are known to be
+ * missing.
  */
 const warnOfUnrecorded = (
   { parts: { unrecorded, marks } }: ResultListing,
@@ -286,8 +291,9 @@ export const results = async (parsed: Parsed): Promise<number> => {
   };
   const columns = selectColumns(found.samples, request);
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
-  // Omit the samples if any column is read from the full result records. The samples are not
-  // representative of such a column, so all rows must be scanned.
+  // For CSV, `printRows` normally checks only the sample rows for non-ASCII text, which requires a
+  // byte order mark. The samples say nothing about columns that are read from each item's result
+  // file, so omit them in that case, and all rows are checked.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);

@@ -26,7 +26,10 @@ const print = (record: Status, json: boolean): Promise<number> => {
 export const printStatus = async (dirs: JobDirs, isJson: boolean): Promise<number> =>
   print(await readStatus(dirs), isJson);
 
-/** Prints one record a second for `top`, until standard input is closed. */
+/**
+ * Implements the hidden `--follow` option, which `top` uses: prints the status as JSON once a
+ * second, until standard input is closed.
+ */
 const follow = async ({ dir, output }: JobDirs): Promise<number> => {
   await openUnlessQueued(openCoordinationForReading(dir));
   const follower = new StatusFollower(dir);

@@ -13,8 +13,8 @@ const CHARACTERS_MAX = 4 * 1024 * 1024;
 const TAB = '    ';
 
 /**
- * The child's standard input is a pipe that closes when this process exits, which signals the child
- * to exit too.
+ * Starts a flockstep subcommand. Its standard input is a pipe that closes when this process exits,
+ * which makes `status --follow` exit too.
  */
 const start = (words: readonly string[]): Child => spawnSelf(words, { stdio: 'pipe' });
 

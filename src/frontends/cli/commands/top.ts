@@ -157,7 +157,10 @@ class Top {
     }
   }
 
-  /** Remember the item now, because the host's slowest item may change before the user confirms. */
+  /**
+   * Asks the user to confirm cancelling the selected host's longest-running item. The item is
+   * remembered now, because that row may show a different one by the time the user answers.
+   */
   private askToCancel(entry: SelectableRow | undefined): void {
     this.toCancel = entry?.isRunning === true ? entry.item : null;
     this.notice =

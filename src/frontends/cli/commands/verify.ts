@@ -108,10 +108,12 @@ interface LossEvaluation {
 }
 
 /**
- * Determines which problems are lost results, and what to advise for each. The advice depends on
- * whether the item is current, because rerunning the job's last command line restores only the
- * items that it selects. A result that a newer one has replaced is never recreated, so its missing
- * record is not reported, whether `gc` or a site's purge removed it.
+ * Returns the audit findings to report, and advice on how to restore lost results.
+ *
+ * Repeating the job's last command line restores only current items, so items of earlier selections
+ * get different advice. If a result has been replaced by a newer one, it is no longer needed. Its
+ * missing record is therefore dropped from the findings, whether `gc` or the cluster's automatic
+ * cleanup removed it.
  */
 const evaluateLosses = async (
   audit: Audit,
@@ -150,8 +152,9 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   const job = await findJob(directory);
   if (job === null && (await openSubmission(directory)) !== null)
     throw new FlockstepError('E_UNANSWERED', `${NO_MASTER_STARTED}, so there is nothing to verify`);
-  // Check the output directory only if the user named it. A coordination directory that was named
-  // directly may be a copy that no longer matches the output.
+  // Check the output directory only if the user specified the job by that directory. If the user
+  // gave a coordination directory instead, it may be an old copy, whose records no longer describe
+  // the output directory.
   const output = dirs.output === null || dirs.isDirNamed ? null : openForReading(dirs.output);
   const measured = output && {
     readFresh: output.readFresh.bind(output),

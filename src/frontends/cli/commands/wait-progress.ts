@@ -51,8 +51,8 @@ export class WaitProgress {
   private readonly mode: ProgressMode;
   private readonly warned = new Set<string>();
   /**
-   * The last known number of bugs. Null until the first status, whose bugs are not announced as
-   * new.
+   * The number of bugs that an exploration had at the last poll, used to announce new ones. Null
+   * before the first poll, so that bugs found before `wait` started are not announced.
    */
   private bugs: number | null = null;
   private shown = '';
@@ -63,8 +63,8 @@ export class WaitProgress {
   }
 
   /**
-   * Warns once about each rejected host and about blocked batch jobs. The user would otherwise see
-   * a rejection only in the batch job's log.
+   * Warns once about each host that was not allowed to join the job, and about batch jobs that are
+   * stuck in the queue. Otherwise, a rejected host would be mentioned only in its batch job's log.
    */
   private warn(status: Status): void {
     const stuck = (status.allocations && stuckText(status.allocations)) || [];

@@ -37,7 +37,9 @@ import { excludeHostAdviceOf } from '../../../jobs/batch/systems/known.ts';
  */
 const SILENCE_MS = 15_000;
 const BEAT_MS = 1_000;
-/** After this long, the current step is printed on a terminal. */
+/**
+ * If the diagnosis takes longer than this and stderr is a terminal, print what the child is doing.
+ */
 const NOTICE_MS = 2_000;
 const RANK_LINES_MAX = 20;
 const LINE_CHARACTERS_MAX = 180;
@@ -49,8 +51,8 @@ type ChildMessage =
   | { readonly kind: 'error'; readonly code: string; readonly message: string };
 
 /**
- * Reads the job and builds the record of `why`. Before each step that reads files, `doing` is
- * called with a description of the step.
+ * Reads the job and returns the diagnosis. Before each stage that reads files, `doing` is called
+ * with a description of it, so that the parent can report where the child hangs.
  */
 const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<Why> => {
   doing('looking for the job');
@@ -135,8 +137,9 @@ const indentedLines = (lines: readonly string[]): string => {
 };
 
 /**
- * Adds the state of the ranks of a flockstep.mpi program. The existing causes describe the group of
- * masters that host those ranks, so they are retained only if they indicate a problem.
+ * Adds the state of each rank of a flockstep.mpi program to the diagnosis. The causes already in
+ * `why` describe the masters that host the ranks, not the program itself. They are retained only if
+ * they indicate a problem, and the program has not reported a failure of its own.
  */
 export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   if (records.length === 0) return why;
@@ -149,8 +152,9 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
     const text = `The run failed: ${shownLine(failure)}. The state shortly before:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
   }
-  // Drop deadlock reports. Masters that use version 1 of the flockstep.mpi protocol appear idle
-  // while their ranks compute, and masters of every version abort a real deadlock themselves.
+  // Drop any `deadlock` cause, because it may be false: with version 1 of the flockstep.mpi
+  // protocol, masters appear idle while their ranks compute. A real deadlock needs no report here,
+  // because the masters detect it and abort the program.
   const problems = why.exitCode === 0 ? [] : why.causes.filter(({ cause }) => cause !== 'deadlock');
   const exitCode = problems.length === 0 ? 0 : why.exitCode;
   const text = `The ranks of the MPI program:${ranks}`;

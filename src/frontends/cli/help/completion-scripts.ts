@@ -129,7 +129,8 @@ const zsh = (): string => {
     return [
       `    ${command.name}) _arguments \\`,
       ...visibleFlags(command).map((name) => `      ${zshFlag(name)} \\`),
-      // zsh stops completing options if an operand is declared without completions.
+      // `zshOperand` omits operands that have no completions, because declaring one would stop zsh
+      // from completing options.
       ...zshOperand('1', first),
       ...zshOperand('*', others),
       `      '--help[print help]' ;;`,

@@ -30,6 +30,7 @@ const HEADER_BYTES = 24;
 const PATH_BYTES_MAX = 4096;
 
 /**
+ * The shared record of the current call, written by the main thread and read by the watchdog.
  * `begin` uses non-atomic stores, which is safe because the watchdog acts only on values that have
  * been unchanged for seconds.
  */

@@ -59,7 +59,8 @@ export class OutageTracker implements OutagePort {
   report(watcher: object, call: SlowCall | null): void {
     if (call === null) return this.noteReturned(watcher);
     const sinceEndMs = this.now() - this.endedAtMs;
-    // Reports that were queued while the event loop was blocked describe the outage that just ended.
+    // Ignore a report that arrives just after an outage ended. Reports are delayed while the event
+    // loop is blocked, so it may refer to that outage rather than a new one.
     if (sinceEndMs < CONFIRM_RECOVERY_MS) return;
     this.waiting.add(watcher);
     if (this.current !== null) return;

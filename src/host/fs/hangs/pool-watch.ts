@@ -26,8 +26,9 @@ import { OUTAGE_MS_MIN } from '../../../base/records/limits.ts';
 /** The lowest throughput expected of a working file system: 1 MiB/s. */
 export const BYTES_PER_MS_MIN = 1024 ** 2 / 1000;
 /**
- * The I/O load is measured only once a call has run for this fraction of the deadline or of
- * `OUTAGE_MS_MIN`, whichever is shorter. Normal operation therefore has no overhead.
+ * The I/O load that extends a deadline is measured only for slow calls, so that normal operation
+ * has no overhead. A call counts as slow after this fraction of its deadline, or of `OUTAGE_MS_MIN`
+ * (the delay that is reported as an outage) if that is shorter.
  */
 const SLOW_SHARE = 1 / 4;
 

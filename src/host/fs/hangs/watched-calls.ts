@@ -45,8 +45,9 @@ export const watchDirectory = (directory: string): void => {
 };
 
 /**
- * Whether a call on `path` has a deadline. Listing an ancestor of a job directory has none, because
- * it may contain any number of inputs.
+ * Whether a call on `path` has a deadline, which is the case inside a job directory and on its
+ * ancestors. Listing an ancestor is exempt, because it may contain so many input files that the
+ * listing is legitimately slow.
  */
 const isWatched = (path: string, name?: CallName): boolean => {
   for (const directory of jobDirectories)

@@ -102,8 +102,8 @@ const outcomeOf = (
 };
 
 /**
- * Makes one exclusive, non-blocking attempt. On a descriptor that holds the lock, this checks the
- * lock: any outcome but 'acquired' means that it is lost.
+ * Makes one exclusive, non-blocking attempt. If the descriptor has already acquired the lock, this
+ * verifies that it still holds it: any outcome but 'acquired' means that the lock was lost.
  */
 export const tryFlock = (descriptor: number, retries = 0): LockOutcome => {
   const flock = loadFlock();

@@ -37,8 +37,9 @@ import { outages } from '../hangs/outages.ts';
 const START_TIMEOUT_MS = 60_000;
 const WATCHDOG_MS = 20;
 /**
- * After a call has run this long, waiting calls move to another process if they can. The time is
- * long enough that a busy host rarely starts a second process needlessly.
+ * After a call has run this long, the unsent calls behind it move to another lock process, unless
+ * they need a descriptor of this one. The time is long enough that a busy host rarely starts a
+ * second process needlessly.
  */
 const STALLED_MS = 250;
 /** A call that has not returned after this time is reported through `onLate`. */
@@ -98,8 +99,8 @@ interface HelperOptions extends LockProcessOptions {
   /** Reassigns unsent calls that need no descriptor of this process. */
   readonly onDisplaced: (calls: readonly LockProcessCall[]) => void;
   /**
-   * Called when all calls are answered, so that this process can take calls from one that is still
-   * starting.
+   * Called when this process has answered all its calls. It can then take over calls that are
+   * queued for another lock process that is still starting.
    */
   readonly onIdle: () => void;
   /** Called once when the process has exited, which may be long after it was killed. */
@@ -137,7 +138,8 @@ export class LockHelper {
 
   constructor(options: HelperOptions) {
     this.#options = options;
-    // The process makes one call at a time, so it needs one thread in each of Node's two pools.
+    // The process makes one call at a time, so the V8 and libuv thread pools each need only one
+    // thread.
     const child = Child.node(['--v8-pool-size=1', packageFile('lockProcess'), options.root], {
       // A signal to the master's process group, as from a terminal, must reach only the master.
       detached: true,
@@ -229,8 +231,9 @@ export class LockHelper {
     let lines = '';
     while (this.#isReady) {
       const [call] = this.#queue;
-      // Calls on a descriptor are pipelined. The others stay queued, so that they can still be
-      // reassigned.
+      // A call on an open descriptor can run only in this process, so it is sent without waiting
+      // for earlier answers. Any other call stays queued until the process is idle, so that it can
+      // move to another process if this one stalls.
       if (call === undefined || (this.#inFlight.length > 0 && !dependsOnHandle(call))) break;
       this.#queue.shift();
       if (this.#inFlight.length === 0) this.#sinceMs = performance.now();

@@ -2,8 +2,9 @@
  * Implements `--lock names`, which needs no lock system call: the process that creates `X.held`
  * next to the lock file `X.lock` holds the lock.
  *
- * If the holder dies, `X.held` is left behind. Ledger writes then proceed without the lock until
- * the next view, and the job log switches to its next lock file.
+ * If the holder dies, `X.held` is left behind and the lock stays taken. Both users of the lock
+ * tolerate this. The ledger, which is safe without locking, writes without the lock until the next
+ * view. The job log switches to a new lock file.
  */
 import { closeSync, openSync, unlinkSync } from 'node:fs';
 import { errnoOf, storeError } from '../../../base/errors/errors.ts';

@@ -1,8 +1,8 @@
 /**
- * Identifies the file system client of this process by the kernel's boot id and the superblock of
- * the coordination directory.
+ * Identifies the file system client of this process by the kernel's boot id and the superblock
+ * (device number) of the coordination directory's mount.
  *
- * Two processes on one kernel and one mount are one client, also in different containers. Two
+ * Two processes on one kernel and one mount are one client, even in different containers. Two
  * mounts of a network file system with separate superblocks are two clients. No option, file or
  * environment variable overrides this, and an identity that a test injects is marked as synthetic.
  */

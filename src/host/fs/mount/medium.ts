@@ -30,16 +30,16 @@ export interface PollingHints {
  */
 const QUICK_MS = 0.05;
 /**
- * Only the fastest of this many reads counts, because a read that was preempted measures the host's
- * load.
+ * The number of recent read times to retain. Only the fastest is used, because a slower read may
+ * have been preempted, and would then reflect the host's load rather than the file system's speed.
  */
 const SAMPLES = 16;
 const POLL_TO_READ_RATIO = 0.5;
 const POLL_MIN_MS_MAX = 5;
 /**
- * Direct reads, which bypass the cache to fetch part of a register, are used only with at most this
- * many members on this client. Each member makes its own direct reads, so with more members it is
- * cheaper to read the whole register once into their shared cache.
+ * Direct reads (O_DIRECT) fetch just part of a register from the server, bypassing the page cache.
+ * They are used only if at most this many members run on this client. With more, ordinary reads are
+ * cheaper, because one fetch into the shared cache serves all of them.
  */
 const DIRECT_READERS_MAX = 4;
 
@@ -79,8 +79,9 @@ export class Medium {
   get isQuick(): boolean {
     const { rereadMs } = this;
     if (rereadMs !== null && rereadMs < QUICK_MS) return true;
-    // A local file system that was once fast still counts as fast. Unlike NFS it has no delegation
-    // to lose, so slow reads only indicate a busy CPU.
+    // A local file system that was once fast still counts as fast, because slow reads there only
+    // indicate a busy CPU. NFS, in contrast, really becomes slow when the server revokes the
+    // client's delegation (its permission to read from the cache).
     return this.#wasQuick && this.#isLocal();
   }
 

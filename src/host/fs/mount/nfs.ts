@@ -5,9 +5,10 @@
 import type { MountFacts } from './mount.ts';
 
 /**
- * The minimum kernel version for direct (O_DIRECT) reads on NFSv4, which hold a descriptor open. If
- * a file is already open, older clients may complete another open without contacting the server
- * (`can_open_cached` in Linux). Other readers on the host would then miss new writes.
+ * The minimum kernel version for direct (O_DIRECT) reads on NFSv4. A direct reader keeps the file
+ * open. On older kernels, opening a file that is already open may not contact the server
+ * (`can_open_cached` in Linux). Other readers on the host, which reopen the file to refresh their
+ * cache, would then miss new writes.
  */
 const NFS4_KERNEL_MAJOR_MIN = 5;
 

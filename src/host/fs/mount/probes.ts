@@ -53,7 +53,7 @@ export interface ProbeOptions {
   readonly locks: LockProcess;
   /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
   readonly timeoutMs?: number | undefined;
-  /** Without `timeoutMs`, the helper may take this long to answer. */
+  /** The timeout for each answer of the helper if `timeoutMs` is not set. It is not clamped. */
   readonly outageTimeoutMs?: number | null;
   /** The lock type. Default: flock. With `names`, the two lock probes are skipped. */
   readonly kind?: LockKind;
@@ -80,7 +80,10 @@ const REMEDIES: Readonly<Record<LocalOperation, string>> = {
   advisory_lock_release: 'mount the file system so that closing a file releases its lock',
 };
 
-/** The private directories and helpers of one probe run. */
+/**
+ * The private directories and helpers of one probe run. `left` and `right` are inside the state
+ * directory, and `publication` is inside the output directory.
+ */
 export interface ProbeContext {
   readonly left: string;
   readonly right: string;

@@ -3,9 +3,10 @@
  * lines, which the master rewrites in place through a descriptor that it keeps open. Both lines are
  * allocated at creation, so a full file system cannot stop the master's heartbeats.
  *
- * A write replaces line `sequence % 2` and leaves the other intact. If another client may read the
- * file, each write also changes the file's length, by resizing a tail of zero bytes after the
- * lines. An NFSv3 reader would miss a write that changed neither the timestamp nor the length.
+ * A write replaces line `sequence % 2` and leaves the other intact. An NFSv3 reader refreshes its
+ * cache only if the file's timestamp or length has changed, and two quick writes can have the same
+ * timestamp. So if another client may read the file, each write also changes the length, by
+ * resizing a tail of zero bytes after the lines.
  *
  * Setting the length with ftruncate costs an extra request. During a burst of writes on NFS, each
  * write instead covers everything from its line to the new end of the file, so that one request
@@ -56,7 +57,10 @@ class RegisterFile implements RegisterWriter {
   #hasFailed = false;
   /** The file length to set for the latest write. */
   #length = 0;
-  /** For each line, whether the file holds only padding after the line's first page. */
+  /**
+   * For each of the two lines in the file, whether its content is known to fit in its first page
+   * (REGISTER_PAGE_BYTES). The rest of such a line is padding, which need not be rewritten.
+   */
   readonly #isShort = [false, false];
   readonly #padding: Buffer;
   /**
@@ -129,8 +133,9 @@ class RegisterFile implements RegisterWriter {
       writeAllAt(descriptor, image.subarray(offset, this.#length), offset);
       fsyncSync(descriptor);
     } catch (error) {
-      // Fall back to ordinary writes. Writing the tail allocates a block, unlike ftruncate, so they
-      // may still succeed on a full file system.
+      // Fall back to ordinary writes, which may still succeed on a full file system. They extend
+      // the file with ftruncate, which needs no disk space, whereas writing the tail allocates a
+      // block.
       ignoreFailure(error);
       this.image = null;
       this.#hasFailed = true;
@@ -147,8 +152,8 @@ class RegisterFile implements RegisterWriter {
   }
 
   /**
-   * Returns the part of the line that must be written: only its first page if the rest is padding
-   * both before and after, as for a plain heartbeat.
+   * Returns the part of the line that must be written. The first page is enough if both the new
+   * content and the content that it replaces fit in that page, as with plain heartbeats.
    */
   #partToWrite(line: Uint8Array, slot: number): Uint8Array {
     const wasShort = this.#isShort[slot] === true;

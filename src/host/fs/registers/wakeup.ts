@@ -24,7 +24,10 @@ export interface DirectoryWakeupOptions {
 /** The poll interval doubles after this many polls. */
 const POLLS_PER_DOUBLING = 16;
 const POLL_MS_MAX = 5;
-/** The longest poll interval while the watcher sees all writers. */
+/**
+ * The longest poll interval if the watcher reports the writes of all masters, so that polling is
+ * only a fallback.
+ */
 const WATCHED_POLL_MS_MAX = 25;
 
 /** The poll interval in milliseconds after `attempt` polls without progress. */

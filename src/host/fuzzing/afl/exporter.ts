@@ -32,15 +32,16 @@ const ENTRIES_MAX = 1_000_000;
  */
 const NEW_RANK_MAX = 1;
 /**
- * The number of export rounds to wait for a file. A file written by another host may be invisible
- * for about a minute.
+ * A corpus file is reported as missing after this many consecutive calls of `run` have failed to
+ * find it. The delay is needed because a file written by another host may be invisible for about a
+ * minute.
  */
 const UNSEEN_ROUNDS_MAX = 120;
 
 /**
  * Selects the inputs of a log entry to export. This must depend only on the entry and must never
- * change, because it determines the queue numbers. Without a coverage build, `rank` does not
- * indicate what is new to AFL++, and is ignored.
+ * change, because it determines the queue numbers. If the job has no coverage build (`program` is
+ * ''), `rank` is not based on AFL++'s coverage, and is ignored.
  */
 const exportedOf = ({ inputs, program }: CoverageEntry): KeptInput[] =>
   inputs

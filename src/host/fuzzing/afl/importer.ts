@@ -8,9 +8,11 @@
  *
  * Each offered file's key, a hash of its instance, kind and original name, is appended to a list on
  * disk, so that a later importer does not read the file again. Remembering a position in each queue
- * would not work, because `afl-fuzz` renumbers its queue when it resumes. Each coverage build has
- * its own list. Crashes share one list across builds; otherwise a crash that a later build fixed
- * would be imported again and reported as not reproducible.
+ * would not work, because `afl-fuzz` renumbers its queue when it resumes.
+ *
+ * Queue entries and hangs have one list per coverage build, so they are offered again after a
+ * rebuild. Crashes have a single list for all builds. Otherwise a crash that the new build has
+ * fixed would be imported again and reported as not reproducible.
  */
 import { hash } from 'node:crypto';
 import { appendFile, readFile, stat } from 'node:fs/promises';
@@ -231,8 +233,9 @@ export class Importer {
     const files = keys.map((key) => {
       const { name = '', stamp } = this.#waiting.get(key) ?? {};
       const crash = kind === 'crashes' ? crashOf(name) : null;
-      // SIGKILL does not mark the input as a suspected crash: the memory limit also kills a
-      // persistent-mode process that grew over many inputs.
+      // An input whose process died of SIGKILL is not marked as a suspected crash. The signal may
+      // have come from the memory limit, and in persistent mode, where one process runs many
+      // inputs, the memory may have been used up by earlier ones.
       const suspected = crash === null || crash.signal === 'SIGKILL' ? {} : { suspected: crash };
       return { key, name, stamp, path: `${this.#sync}/${name}`, ...suspected };
     });

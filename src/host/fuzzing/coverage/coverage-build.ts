@@ -99,8 +99,9 @@ export const openCoverageBuild = async (
   const { file } = found;
   const harness = await harnessOf({ argv: [file], digest: hash('sha256', JSON.stringify(parts)) });
   const { isLibFuzzer, crashStatuses } = harness;
-  // The digest includes the exit statuses that count as crashes. If they change, a corpus input may
-  // now be a crash, and the new digest makes the job measure its corpus again.
+  // The digest identifies the build, and the job measures its corpus again when it changes. It
+  // includes the exit statuses that count as crashes, because changing them can turn a corpus input
+  // into a crash.
   const digest = hash('sha256', JSON.stringify([...parts, ...crashStatuses]));
   const own = withAbsoluteFileArguments(words);
   const argv = [file, ...(isLibFuzzer ? standaloneDriverWords(own) : own)];

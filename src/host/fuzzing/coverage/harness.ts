@@ -24,7 +24,10 @@ export interface Harness {
   readonly isPersistent: boolean;
   /** True if the fork server is deferred until `__AFL_INIT`. */
   readonly isDeferred: boolean;
-  /** The AFL_CRASH_EXITCODE that the program needs, if the user has set none. */
+  /**
+   * The exit status that flockstep sets as AFL_CRASH_EXITCODE, so that a Rust panic counts as a
+   * crash. Null if the program does not need this, or if the user has set the variable.
+   */
   readonly impliedStatus: number | null;
   /** The exit statuses that count as crashes. */
   readonly crashStatuses: readonly number[];
@@ -61,8 +64,9 @@ const read = async (program: string): Promise<Harness> => {
   const marks = await marksIn(program).catch(onFailure(new Set<string>()));
   const seeksLeaks = marks.has(MARKS.asan) ? asksForLeaks(process.env) : marks.has(MARKS.lsan);
   const chosen = Number.parseInt(process.env['AFL_CRASH_EXITCODE'] ?? '', 10);
-  // In cargo-afl's persistent mode, a panic aborts the process. It is then detected by its signal,
-  // so there is no need to rerun inputs to check their exit status.
+  // A Rust panic normally ends in an exit status, which must be declared as a crash. That is
+  // unnecessary in cargo-afl's persistent mode, where a panic aborts the process and is detected by
+  // its signal.
   const exitsOnPanic = marks.has(MARKS.unwinds) && !marks.has(MARKS.persistent);
   const impliedStatus = exitsOnPanic && Number.isNaN(chosen) ? PANIC_STATUS : null;
   return {

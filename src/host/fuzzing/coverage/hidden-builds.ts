@@ -1,6 +1,7 @@
 /**
- * Warns if a build is started through a script. A job detects changes only in the program that the
- * option names, so it would not notice when the real target is rebuilt.
+ * Warns if `--coverage` or `--sanitizer-build` names a script that starts the real target. A job
+ * detects changes only in the program that the option names, so it would not notice when the target
+ * is rebuilt.
  */
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';
 import { printable } from '../../../base/strings/words.ts';

@@ -1,9 +1,13 @@
 /**
  * Measures the coverage of inputs with `afl-showmap` (AFL++ 4.00 or later).
  *
- * It always passes `-r`, without which version 4.04c drops edges whose count is not a power of two.
- * The tool writes ordinary maps even for crashes and hangs, so these are detected by parsing its
- * messages.
+ * In batch mode, the tool measures a whole directory through a fork server: a copy of the target
+ * that starts once and forks for each input. A target built for persistent mode instead runs many
+ * inputs in one process, which this file prevents so that inputs cannot affect each other.
+ *
+ * The option `-r` is always passed, because without it version 4.04c drops edges whose count is not
+ * a power of two. The tool writes ordinary maps even for crashes and hangs, so these are detected
+ * by parsing its messages.
  */
 import { mkdirSync, readdirSync, readFileSync, statSync, unlinkSync, writeFileSync } from 'node:fs';
 import { chmod, copyFile, rm } from 'node:fs/promises';
@@ -235,8 +239,9 @@ export class Showmap {
   }
 
   /**
-   * Tests whether the target exits after one input. In later versions of AFL++ it does not, because
-   * `__AFL_LOOP` waits for the next input under any fork server.
+   * Tests whether the `FORKED` wrapper makes a persistent-mode target exit after one input. It
+   * fails to with newer versions of AFL++, where `__AFL_LOOP` waits for the next input whenever it
+   * runs under a fork server.
    */
   async #endsByItself(launch: Launch): Promise<boolean> {
     mkdirSync(`${this.#directory}/trial`, { recursive: true });
@@ -303,9 +308,9 @@ export class Showmap {
   }
 
   /**
-   * Marks files as crashes if the target exits on them with a status that counts as a crash. The
-   * target runs without `afl-showmap`, which never reports the exit status, although it reads
-   * AFL_CRASH_EXITCODE.
+   * Marks a file as a crash if it makes the target exit with a status that counts as one, such as
+   * AFL_CRASH_EXITCODE. The target is run directly for this, because `afl-showmap` never reports
+   * the exit status, even when that variable is set.
    */
   async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     const { crashStatuses } = await harnessOf(this.#build);
@@ -390,9 +395,9 @@ export class Showmap {
     const memory = (this.#memory = new TargetMemory(child.process.pid, this.#build, mayGrow));
     const end = await child.ended;
     memory.stop();
-    // Move back any of the user's files that the target moved into its working directory. This
-    // cannot wait for cleanup: after a `kill -9`, a batch system may wipe the scratch directory
-    // before another master recovers them.
+    // The target may have moved some of the user's files into its temporary working directory. Move
+    // them back now rather than at shutdown: if this master is killed first, a batch system may
+    // wipe that directory before another master can recover them.
     returnMovedFiles(this.#directory);
     this.#hasGrown ||= memory.hasGrown;
     this.#child = null;

@@ -88,7 +88,8 @@ export class TargetChecks {
 
   async #checkStability(files: readonly MeasuredFile[], measureAgain: MeasureAgain): Promise<void> {
     const again = (await measureAgain(files)) ?? [];
-    // Ignore reruns with a finding, because any input may time out on a busy host.
+    // Ignore reruns that crashed or hung. A timeout in particular does not show instability,
+    // because any input may time out on a busy host.
     const counts = again.map((each, at) => (each?.finding ? 0 : differingEdges(files[at], each)));
     const edges = Math.max(0, ...counts);
     if (edges === 0 || this.#isUnstable) return;

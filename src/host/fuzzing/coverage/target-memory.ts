@@ -12,8 +12,8 @@ import { watchMemory } from '../../workers/command/memory-watch.ts';
 import { childrenOf, signalEach, treeOf } from '../../process/process-tree.ts';
 
 /**
- * This descriptor identifies a fork server: it is open in the server, and closed in the children
- * that run inputs.
+ * The descriptor number that identifies an AFL++ fork server, the copy of the target that forks a
+ * child for each input. It is open in the server and closed in the children.
  */
 const STATUS_DESCRIPTOR = 199;
 /**

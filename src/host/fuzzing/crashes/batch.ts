@@ -1,6 +1,7 @@
 /**
- * Reruns and diagnoses the crashing inputs in a batch of measured files. Every crash is examined,
- * unless the batch is flooded with crashes that appear to come from the same bug.
+ * Reruns and diagnoses the crashing inputs among a batch of files whose coverage has been measured.
+ * Every crash is examined, unless the batch is flooded with crashes that appear to come from the
+ * same bug.
  */
 import { yieldIfDue } from '../../fs/listing.ts';
 import { removeGradually } from '../../fs/remove-gradually.ts';
@@ -75,16 +76,17 @@ export const examineBatch = async (
   for (const file of inOrder(files.filter(needsExamining))) {
     await yieldIfDue();
     const edges = new Set(edgesOf(file));
-    // A file that has crashed before is never skipped, because it shows whether its bug is fixed.
+    // A file that has crashed before is never skipped, because rerunning it is how the job learns
+    // whether its bug has been fixed.
     const isOptional = file.suspected === undefined && edges.size > 0 && now() >= floodFrom;
     if (isOptional && [...groups.values()].some((group) => explains(group, file, edges))) {
       Object.assign(file, { examination: 'unexamined' });
       continue;
     }
     const { examined, isInDoubt } = await examiner.examine(file.path, file.variables);
-    // The target exceeded the memory limit twice while this file was measured. If the rerun finds
-    // no crash, or only a leak, the memory monitor may have missed a brief peak, so keep the
-    // out-of-memory diagnosis.
+    // An out-of-memory diagnosis at this point comes from the coverage measurement, which saw the
+    // target exceed the limit. Keep it if the rerun finds no crash or only a leak, because the
+    // memory monitor may have missed a brief peak this time.
     if (file.examination === OUT_OF_MEMORY && (examined?.diagnosis.type ?? LEAK) === LEAK) continue;
     if (file.isStored === true && isInDoubt) {
       Object.assign(file, { examination: 'unexamined' });

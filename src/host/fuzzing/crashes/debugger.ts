@@ -63,10 +63,13 @@ const atEach = (location: string, ...actions: string[]): string[] => [
 
 /**
  * gdb commands that print the stack at each C++ throw, to find where the fatal exception
- * originated. A rethrow (`throw;`) does not call __cxa_throw, so it is matched to the original
- * throw by the exception object's address, which libstdc++'s SystemTap probes provide
- * (eh_throw.cc). The terminate handler rethrows the fatal exception (vterminate.cc), so the last
- * rethrow identifies it. If the probes are unavailable, the last throw is used.
+ * originated.
+ *
+ * A rethrow (`throw;`) does not call __cxa_throw. It is matched to the original throw by the
+ * address of the exception object, which libstdc++'s SystemTap probes provide (eh_throw.cc). The
+ * default terminate handler itself rethrows the uncaught exception (vterminate.cc), so the last
+ * rethrow identifies the fatal one. If the probes are unavailable, the last throw is assumed to be
+ * fatal.
  */
 const PRINT_EACH_THROW = [
   ...['throw', 'rethrow'].flatMap((probe) =>
@@ -127,8 +130,8 @@ const parseBacktrace = async (output: string, signal: string): Promise<Backtrace
     signal === 'SIGSEGV' &&
     distance > -NEAR_STACK_BYTES.below &&
     distance < NEAR_STACK_BYTES.above &&
-    // Exclude a write beyond the outermost frame and a jump into the stack, which are not stack
-    // overflows.
+    // A fault inside the mapped stack or just above it is not a stack overflow. It indicates a jump
+    // into the stack, or a write past the outermost frame.
     !mappings.some(
       ({ start, end, path }) =>
         path === '[stack]' && Number(fault) >= start && Number(fault) <= end + 4096,

@@ -61,8 +61,8 @@ export const readElfSymbols = async (path: string): Promise<ElfSymbols | null> =
   const file = await open(path).catch(onFailure(null));
   if (file === null) return null;
   try {
-    // An out-of-range read in a damaged table throws an error with a Node error code, which
-    // `onFailure` treats as an ordinary failure rather than a bug.
+    // In a damaged file, an offset may be out of range. The resulting RangeError has a Node error
+    // code, so `onFailure` returns null instead of rethrowing it as a programming error.
     return await symbolsIn(file).catch(onFailure(null));
   } finally {
     await file.close();

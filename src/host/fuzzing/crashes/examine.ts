@@ -258,7 +258,9 @@ export class CrashExaminer {
           builds.delete(kind);
           continue;
         }
-        // A leak in the sanitizer build must not hide a crash of the coverage build.
+        // Accept a crash with a stack immediately. A leak or a crash without a stack is only a
+        // fallback, because the other build may give a better diagnosis. In particular, a leak in
+        // the sanitizer build must not hide a crash of the coverage build.
         if (type !== LEAK && frames.length > 0) return examined;
         if (weak === null || (weak.diagnosis.type === LEAK && type !== LEAK)) weak = examined;
       }

@@ -61,7 +61,10 @@ const CHUNK_BYTES = 1024 * 1024;
 const SIGN_BYTES_MAX = 1024;
 const traitsByVersion = new Map<string, ReadonlySet<Trait>>();
 
-/** gcc records its options with the debugging information. */
+/**
+ * Matches the optimization levels at which gcc may merge identical calls, so that different crashes
+ * show the same line. gcc records its options in the executable's debug information.
+ */
 const GCC_OPTIMIZES = / -O(?:[2-9sz]|fast)\b/;
 const OF_GCC_LIBRARY = / -fbuilding-libgcc| -fno-builtin -fno-exceptions/;
 
@@ -138,7 +141,8 @@ export const invocationOf = (build: CoverageBuild, isOfSanitizerBuild: boolean):
     program,
     words,
     readsFile,
-    // Without a fork server, __AFL_FUZZ_TESTCASE_BUF is filled from standard input.
+    // A persistent-mode target normally receives its input in __AFL_FUZZ_TESTCASE_BUF. Without a
+    // fork server, it fills that buffer from standard input.
     readsStdin: !readsFile || (traits.has('persistent') && !traits.has('driver')),
     inputName: withExtension('input', build.extension),
     variables: variablesOf(build),

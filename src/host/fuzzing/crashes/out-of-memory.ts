@@ -12,8 +12,8 @@ import { signalEach } from '../../process/process-tree.ts';
  */
 export const STACK_SIGNAL = 'SIGABRT';
 /**
- * If a program grows by this fraction of the limit after `STACK_SIGNAL`, it has blocked or handled
- * the signal, and is killed.
+ * If a program's memory grows by this fraction of the limit after `STACK_SIGNAL` was sent, it is
+ * assumed to have blocked or handled the signal, and is killed.
  */
 const GROWTH_AFTER_SIGNAL = 1 / 4;
 

@@ -59,8 +59,9 @@ export const withSanitizerBuild = async (
   const own = withAbsoluteFileArguments(
     words.length > 0 ? words : withoutWrappers(coverageLine).slice(1),
   );
-  // The string 'kept inputs' versions the digest. Jobs from releases that did not run corpus inputs
-  // through the sanitizer build have a different digest, so their corpus is measured again.
+  // The constant 'kept inputs' serves as a version tag. Older releases did not run corpus inputs
+  // through the sanitizer build. The tag makes the digest differ from theirs, so resuming one of
+  // their jobs measures its corpus again.
   const parts = ['kept inputs', coverage.digest, found.sha256, portableWords(words)];
   const build = {
     ...coverage,

@@ -37,8 +37,8 @@ const handlers = (value: 0 | 1): string[] =>
  */
 const FATAL = ['abort_on_error=1', 'exitcode=23', 'log_path=stderr'];
 /**
- * Options for fast measurement. Two frames is the minimum, because LSan ignores an allocation with
- * a shorter stack.
+ * Options for fast measurement. `malloc_context_size` is the number of stack frames recorded per
+ * allocation. It must be at least 2, because LSan does not report leaks with a shorter stack.
  */
 const FAST = ['symbolize=0', 'malloc_context_size=2'];
 const STACKS = ['symbolize=1', 'malloc_context_size=30', 'fast_unwind_on_malloc=0'];
@@ -56,8 +56,9 @@ const isNamedIn = (text: string, option: string): boolean =>
 
 const sharedOptions = (typed: string, purpose: Purpose): Required<Options> => {
   const defaults = ['allocator_may_return_null=1', ...(purpose === 'measure' ? handlers(0) : [])];
-  // Suppressions match function names, so they need symbolization. afl-fuzz only requires
-  // "symbolize=0" to appear somewhere, so a later option can override it.
+  // Suppressions match function names, so they need symbolize=1, but afl-fuzz refuses to start
+  // unless the options contain "symbolize=0". Passing both works, because the sanitizer uses the
+  // last value.
   const measuring = isNamedIn(typed, 'suppressions=') ? [...FAST, ...STACKS] : FAST;
   const reporting = [...STACKS, ...READABLE, ...handlers(1)];
   return {

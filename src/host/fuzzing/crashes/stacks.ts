@@ -161,8 +161,9 @@ const usersFrames = (whole: Stack): Stack => {
   const stack = whole
     .slice(0, lost < 0 ? undefined : lost)
     .map((frame) => ({ ...frame, name: plainName(frame.name) }));
-  // Skip the top frames up to the last runtime entry point in the same module. They are runtime
-  // internals, which may have any name or none.
+  // When the runtime is linked into the program, its internal functions cannot be recognized by
+  // name. So find the outermost entry point, such as malloc, among the top frames that share a
+  // module, and skip it together with everything that it called.
   const foreign = stack.findIndex(({ module }) => module !== stack[0]?.module);
   const entry = stack
     .slice(0, foreign < 0 ? undefined : foreign)
@@ -223,8 +224,9 @@ const fromLocation = (
   frames: readonly CrashFrame[],
   { file, line, name }: SourceLocation,
 ): CrashFrame[] => {
-  // The file stands in for a missing function name. Two path components distinguish `a/mod.rs` from
-  // `b/mod.rs` while depending little on the build directory.
+  // If the message gives no function name, use the file's path instead. An absolute path is cut to
+  // its last two components, which distinguish `a/mod.rs` from `b/mod.rs` but usually exclude the
+  // build directory.
   const ofFile = file.startsWith('/') ? file.split('/').slice(-2).join('/') : file;
   const own = storedFrame({ name: (name && plainName(name)) || ofFile, file, line });
   const match =
@@ -253,8 +255,8 @@ export const checkFrames = (stack: Stack, location: SourceLocation | undefined):
 };
 
 /**
- * A function must appear this many times to count as part of a recursion cycle. Functions merely
- * called from the cycle can also repeat, but less often.
+ * A function must appear this many times in the stack to count as part of a recursion cycle. The
+ * threshold excludes helpers at the top of the stack that happen to appear two or three times.
  */
 const CYCLE_TURNS_MIN = 4;
 

@@ -27,9 +27,9 @@ import { Rechecks } from './rechecks.ts';
 import { childOf, kindOf, walkEntry, type WalkDirectory, type WalkEntry } from '../../fs/walk.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
-/** After a directory changes, it is listed in this many polls. */
+/** The number of consecutive polls that list a directory after it has changed. */
 const LISTINGS_AFTER_CHANGE = 4;
-/** An unchanged directory is listed once in this many polls. */
+/** Even an unchanged directory is listed again after this many polls. */
 const LISTING_EVERY = 60;
 const DIRECTORIES_PER_TURN = 16;
 /** The names of temporary files of editors, copy programs and fuzzers. */
@@ -329,8 +329,9 @@ const numberOf = (leaf: string): number => {
 };
 
 /**
- * Saves memory by replacing seen AFL++ names with their highest number, up to the first entry that
- * has not settled.
+ * Saves memory by dropping reported AFL++ queue entries from `seen` and advancing `highest`
+ * instead. It stops below the lowest entry that has not settled, because all entries up to
+ * `highest` count as reported.
  */
 const compact = (known: DirectoryState): void => {
   let lowest = Infinity;

@@ -1,4 +1,7 @@
-/** Builds the `ScanEntry` values that a scan yields for accepted and rejected inputs. */
+/**
+ * Builds the `ScanEntry` values that a scan of the job's inputs yields for accepted and rejected
+ * files.
+ */
 import type { FoundInput, ScanEntry } from '../../../base/ports/inputs.ts';
 import { isQueueEntry } from './cursor.ts';
 import { numberingFields, type Numbering } from './order.ts';

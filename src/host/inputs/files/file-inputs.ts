@@ -104,8 +104,9 @@ export class Inputs {
   private readonly directories: readonly DirectorySource[];
   private readonly lists: ListedInputs;
   /**
-   * This master's share in the last unfiltered scan. It determines which rejections this master
-   * reports, and whether it reads the lists.
+   * This master's rank and the number of masters in the last full scan, meaning a scan without the
+   * `only` filter. Later filtered rescans use them to decide which rejected inputs this master
+   * reports, and whether it reads the input lists.
    */
   private share = { rank: 0, size: 1 };
   private readonly refused = new Set<string>();
@@ -146,7 +147,8 @@ export class Inputs {
     const originals = sources.filter((source) => !('copy' in source));
     if (watch || originals.some(({ kind }) => kind === 'stdin')) return null;
     const named = originals.filter((source) => 'path' in source);
-    // The lines of a list may be relative to the working directory.
+    // Include the working directory in the fingerprint if there are input lists, because their
+    // paths may be relative to it.
     const base = this.lists.isEmpty ? '' : resolve();
     const prefixes = named.map((source) => ('prefix' in source ? source.prefix : ''));
     const copies = sources.flatMap((source) => ('copy' in source ? [source.copy?.sha256] : []));
@@ -190,12 +192,13 @@ export class Inputs {
     const paths = located === 'gone' || spelled.length > 0 ? spelled : [located.path];
     const found = await this.openAmong(item, name, paths);
     if (!('missing' in found) || (located !== 'gone' && located.isOwn)) return found;
-    // Also try the paths at which an input list would place the file. Masters that have not read
-    // the list have no record of where its files are on their own hosts.
+    // The origin did not lead to the file, so also try resolving its name as a line of an input
+    // list. This is needed on a master that has not read the list itself, and so has not registered
+    // the directory that the lines are relative to.
     const listed = await this.openAmong(item, name, this.lists.pathsOf(name));
-    // If the file came from an input directory, it may exist on other hosts only, which
-    // `isOfOthers` signals. This does not apply to input lists: a listed file that other hosts may
-    // be unable to see is copied into the job, so a missing one is a real failure.
+    // `isOfOthers` tells the caller that the missing file may exist on other masters' hosts. That
+    // is possible for a file from an input directory, but is not assumed for one from an input
+    // list: had a listed file been local to one host, it would have been copied into the job.
     return 'path' in listed
       ? listed
       : { ...found, isOfOthers: !this.isEmpty && this.lists.isEmpty };
@@ -213,8 +216,8 @@ export class Inputs {
   ): Promise<OpenedContent> {
     const { id, origin } = item;
     const { identifier } = this.reader;
-    // An item that is a directory has size 0. Check the size first, because `isDirectoryItem`
-    // computes two digests.
+    // Only an item of size 0 can be a directory. Test that first, because `isDirectoryItem` is more
+    // expensive: it computes two digests.
     const isDirectory = (item.bytes ?? 0) === 0 && isDirectoryItem(item);
     let changed: FoundInput | null = null;
     let why = 'does not exist';
@@ -301,8 +304,9 @@ export class Inputs {
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         refuseUsage(selection.whyNone);
-      // On a resumed job, skipped `--makes` outputs and `.yours` backups are expected, so they are
-      // normally reported only for a new job.
+      // Skipped `--makes` outputs and `.yours` backups are reported for a new job. On a resumed job
+      // they are expected, so skipped outputs are reported only if one of them corresponds to no
+      // current input.
       const isNewJob = !share.known?.count;
       const isUnexpected =
         isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;

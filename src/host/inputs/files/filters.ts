@@ -63,8 +63,8 @@ export class InputSelection {
   }
 
   /**
-   * Imports picomatch only if there are patterns, because the import takes as long as running a
-   * small job.
+   * Compiles the filter. picomatch is imported only if there are patterns, because loading it takes
+   * as long as running a small job.
    */
   static async of({ include, exclude }: InputFilter): Promise<InputSelection> {
     if (include.length + exclude.length === 0) return new InputSelection([], []);

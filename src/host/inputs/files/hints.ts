@@ -84,7 +84,8 @@ export class InputHints {
   async wait(ms: number, signal?: AbortSignal): Promise<void> {
     const endsAt = performance.now() + ms;
     if (!this.#isPending) await withinRealTime(ms, this.#hinted.wait(signal));
-    // Removes the waiter after a timeout.
+    // After a timeout, the `wait` above is still registered. Resolve it, so that waiters do not
+    // accumulate.
     this.#hinted.notifyAll();
     if (!this.#isPending || signal?.aborted === true) return;
     await new RealClock().sleep(Math.min(DEBOUNCE_MS, endsAt - performance.now()), signal);

@@ -1,6 +1,7 @@
 /**
  * Determines the content digest of an input file, and avoids reading the file if the job already
- * knows the digest.
+ * knows the digest. Each content with which the job has seen a file is called a version of that
+ * file.
  *
  * An item records the size, timestamp and inode number that its file had before it was read. While
  * these are unchanged, the content is assumed to be unchanged too. A timestamp is not recorded if
@@ -8,8 +9,8 @@
  * file is read again next time.
  *
  * A very large file is `unhashed`: it is identified by size and modification time alone. The
- * exception is a file that the job has hashed before. It is hashed again, because it would
- * otherwise count as a different item, and rerun.
+ * exception is a file that the job has hashed before. It continues to be identified by its digest,
+ * because it would otherwise count as a different item, and rerun.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileStatus, hashFile, type ContentOptions } from '../../fs/content.ts';
@@ -57,7 +58,10 @@ export interface InputFile {
 /** Operations for copying a file into the job's input store. */
 export interface Copying {
   readonly exists: (id: string) => Promise<boolean>;
-  /** `isNew` means that the store is unlikely to have the content. */
+  /**
+   * Copies the file into the store. `isNew` means that the store is unlikely to have this content
+   * already, so the file is copied without first being hashed to check.
+   */
   readonly add: (
     options: Pick<ContentOptions, 'signal' | 'onRead'> & { readonly isNew?: boolean },
   ) => Promise<ContentFacts | ContentRefusal>;
@@ -87,8 +91,8 @@ export const BLOCK_BYTES = 4096;
  */
 export const SLOW_READ_BYTES = 1024 * 1024;
 /**
- * For files of at least this size, extra work is worthwhile to prevent two masters from reading the
- * same file.
+ * Reading a file of at least this size takes so long that it is worth avoiding duplicate reads, for
+ * example by first checking whether another master has just recorded its digest.
  */
 export const LONG_READ_BYTES = 16 * 1024 * 1024;
 /**
@@ -227,8 +231,9 @@ export class ContentIdentifier {
   }
 
   /**
-   * Copying a file, for example with tar, may truncate its timestamp to whole seconds. If the file
-   * has such a timestamp, returns the known unhashed version with the same size and second.
+   * Recognizes an unhashed file after it has been copied by a tool such as tar, which may truncate
+   * timestamps to whole seconds. If the file's timestamp has no fractional part, returns the known
+   * version with the same size that was modified in the same second. Otherwise returns null.
    */
   private originalOf(file: InputFile, { bytes, modifiedNs }: FileStatus): KnownVersion | null {
     if (truncateToSeconds(modifiedNs) !== modifiedNs) return null;
@@ -244,8 +249,9 @@ export class ContentIdentifier {
 
   private async unhashed(file: InputFile, status: FileStatus): Promise<IdentifiedContent> {
     await this.reliableTime(status);
-    // The exact time is part of the item's key. The recorded `modifiedNs` is truncated to seconds,
-    // so that `originalOf` can match a copy.
+    // The substitute digest (`sha256`) is derived from the exact modification time. The time is
+    // also recorded in whole seconds, so that `originalOf` can recognize a copy whose timestamp was
+    // truncated.
     const modifiedNs = String(truncateToSeconds(status.modifiedNs));
     const sha256 = unhashedContent(this.identityOf(file), status);
     return { kind: 'content', sha256, bytes: status.bytes, unhashed: true, modifiedNs };

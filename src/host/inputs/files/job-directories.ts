@@ -1,8 +1,11 @@
 /**
  * Recognizes the coordination and output directories of jobs, whose files must not become inputs.
  *
- * Such a directory is recognized by its content, never by its name: the marker file, the staging
- * directory, a coordination directory or the link to one, or a stored result.
+ * Such a directory may have any name. It is recognized by containing one of these:
+ * - the marker file that identifies a coordination directory
+ * - the staging directory, where running commands write their output
+ * - a coordination directory, or the file that points to one elsewhere
+ * - a stored result
  */
 import { readdirSync } from 'node:fs';
 import { layout } from '../../../base/records/layout.ts';
@@ -25,7 +28,9 @@ const MARKS: ReadonlySet<string> = new Set([
   JOB_LINKS.output,
 ]);
 const MARK_BYTES_MAX = Math.max(...[...MARKS].map((mark) => mark.length));
-/** A record begins with its schema, so reading this much is enough to recognise it. */
+/**
+ * A JSON record begins with the name of its schema, so reading this much is enough to recognize it.
+ */
 const HEAD_BYTES = 4096;
 const FANOUT_NAME = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;

@@ -49,10 +49,12 @@ const isSameDirectory = (one: BigIntStats | null, other: BigIntStats | null): bo
   one !== null && other !== null && keyAcrossMounts(one) === keyAcrossMounts(other);
 
 /**
- * Sorts the directories for matching. Input directories come first, from outermost to innermost, so
- * that an inner one derives its origin from an outer one. Then come the bases, the directories that
- * a list's paths are relative to. They go from innermost to outermost, so that each gets a short
- * origin of its own.
+ * Sorts the directories for matching, and removes duplicates. The order matters because a new root
+ * inside an existing one extends that root's origin, as in `data/sub`.
+ *
+ * Input directories come first, from outermost to innermost, so that nested ones get such origins.
+ * Then come the bases, the directories that an input list's paths are relative to. They go from
+ * innermost to outermost, so that each gets a short origin of its own.
  */
 const inOrder = (named: readonly NamedDirectory[]): NamedDirectory[] => {
   const depth = ({ path }: NamedDirectory): number => (path === '/' ? 0 : path.split('/').length);
@@ -115,10 +117,15 @@ class Matching {
   }
 
   /**
-   * Guesses the current path of a root that the command line does not name. The candidates are its
-   * recorded path relative to the output directory, and its recorded absolute path. The relative
-   * path does not always win: for an ancestor of the output directory, such as `..`, it exists even
-   * if only the output directory was moved.
+   * Guesses the current path of a root that the command line does not name. There are up to two
+   * candidates: its recorded path relative to the output directory, and its recorded absolute path.
+   * In order of preference, the result is:
+   * 1. The innermost candidate that contains a directory on the command line.
+   * 2. The absolute path, if it contains the output directory.
+   * 3. The first candidate.
+   *
+   * The mere existence of the relative path proves little: `..` still exists if only the output
+   * directory was moved, but is then a different directory.
    */
   private likeliest(root: Root, candidates: readonly string[]): string | undefined {
     const named = [...this.named.values(), ...this.unmatched];
@@ -151,8 +158,8 @@ class Matching {
   }
 
   /**
-   * True if the root's path has not been recorded in the current selection. The first master to use
-   * the root records it.
+   * True if no master has yet updated this root's record for the current selection. The first
+   * master to use the root in a selection stores the path that it has on that master's host.
    */
   private isUnrecorded(root: Root): boolean {
     return root.selection < this.context.selection;

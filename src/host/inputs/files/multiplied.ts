@@ -33,8 +33,9 @@ const joined = (text: string, row: FoundInput): string =>
   truncateToJsonBytes(`${text} ${row.name}`, NAME_CHARACTERS_MAX, 'beginning');
 
 /**
- * The digest makes the origin unambiguous. It distinguishes file "a b" with value "c" from file "a"
- * with value "b c", and equal values in different columns.
+ * Builds an item's origin from its file and values, joined by spaces. That text alone is ambiguous,
+ * so a digest is appended. It distinguishes file "a b" with value "c" from file "a" with value "b
+ * c", and equal values in different columns.
  */
 const originOf = (file: string, row: FoundInput): string =>
   `${joined(file, row)}~${hash('sha256', JSON.stringify([file, row.id, row.name])).slice(0, 12)}`;
@@ -84,8 +85,9 @@ export class MultipliedFiles {
   }
 
   /**
-   * Wraps `job` for the file scan, which looks up known versions per file, whereas the ledger
-   * stores them per item.
+   * Adapts `job` for the file scan. To avoid rereading a file, the scan asks which versions
+   * (contents) of it the job already knows. The ledger stores that per item, so the adapter
+   * combines the answers for all the items of the file.
    */
   enter(job: EnteredJob): EnteredJob {
     const versionsOf = (origin: string, now: SizeAndTime): KnownVersion[] =>
@@ -141,7 +143,8 @@ export class MultipliedFiles {
     const { origin = name } = file;
     const keys = file.isFinished === true ? this.finished.get(origin) : undefined;
     this.finished.delete(origin);
-    // Watched files are not numbered, so `before` is not finite for them.
+    // The number of items that precede this file's first item. It is not finite under --watch,
+    // where files are not numbered.
     const before = (numberIn(file.parameters) - 1) * this.rows.length;
     for (const [at, row] of this.rows.entries()) {
       await yieldIfDue();
@@ -165,11 +168,13 @@ export class MultipliedFiles {
   }
 
   /**
-   * Returns the versions of a file that the job knows through the file's items, so that the scan
-   * can avoid reading it. No read is needed if all those items are done and match the file's
-   * current size and timestamp, or if a matching unfinished item provides its digest. Returns none
-   * for a very large file, because its items' keys do not show whether it was identified by content
-   * or by size and time.
+   * Returns the versions of a file that the job knows from the file's items, so that the scan can
+   * avoid reading it. No read is needed in two cases:
+   * - All the items are done, and match the file's current size and timestamp.
+   * - An unfinished item matches the size and timestamp, and so provides the file's digest.
+   *
+   * Returns no versions for a very large file. Such a file may have been identified either by its
+   * content or just by its size and time, and its items' keys do not show which.
    */
   private versionsOf(job: EnteredJob, origin: string, now: SizeAndTime): KnownVersion[] {
     if (job.byName || now.bytes > HASHED_BYTES_MAX) return [];

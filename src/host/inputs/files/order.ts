@@ -1,9 +1,10 @@
 /**
- * Numbers the inputs from 1. Results are sorted by these positions.
+ * Assigns each input its number (`{#}`) and its position in this run's list. Both start at 1, and
+ * they are equal in a job's first run. An input that is added in a later run is numbered after
+ * those that the job already has, wherever it appears in the list.
  *
- * Masters that list the same inputs assign the same positions. Inputs that are added to a job later
- * come after those that it already has. If files appear or disappear during a scan, a position may
- * be assigned twice.
+ * Masters that list the same inputs assign the same positions. If files appear or disappear during
+ * a scan, a position may be assigned twice.
  */
 import type { FoundInput, ScanShare } from '../../../base/ports/inputs.ts';
 import type { Parameters } from '../../../base/records/items/item.ts';

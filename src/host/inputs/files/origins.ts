@@ -18,7 +18,9 @@ export interface PlacedRoot {
   /** The path on this host. */
   readonly path: string;
   /**
-   * True if the root is among this master's own inputs, and `path` is the path recorded in the job.
+   * True if this master's own input options name the root. False if the root is known only from the
+   * job's records, or if this master has assumed that it moved although another master has already
+   * recorded its path for the current selection.
    */
   readonly isOwn: boolean;
 }

@@ -59,8 +59,9 @@ class OpenReads<Entry> {
   }
 
   /**
-   * Takes the oldest read that has not stalled, and returns its entry or throws its error. If that
-   * read is still running, waits until any read finishes or all stall, and returns null.
+   * Removes the oldest read, skipping any that are still stalled, and returns its entry or throws
+   * its error. If that read has not finished, nothing is removed: the call waits until any read
+   * finishes or all have stalled, and returns null.
    */
   async take(): Promise<Entry | null> {
     const at = this.all.findIndex(({ hasEnded, isStalled }) => hasEnded || !isStalled);

@@ -7,8 +7,8 @@ import { LONG_READ_BYTES } from './identifier.ts';
 import { doublingPauses } from '../../../base/async/waiting.ts';
 
 /**
- * How long an input waits so that others can share its ledger transaction. The delay doubles after
- * each flush.
+ * The bounds of the delay between finding an input and flushing it, which lets several inputs share
+ * one ledger transaction. The delay doubles each time it expires.
  */
 const DELAY_MS_MIN = 100;
 const DELAY_MS_MAX = 1_000;

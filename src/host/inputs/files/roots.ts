@@ -21,8 +21,9 @@ export interface RootsOptions {
   readonly directories: readonly string[];
   readonly remark: (text: string) => void;
   /**
-   * True if `flockstep add` is adding the directories to a job. They are then never taken to be the
-   * new location of a root that is missing on this host.
+   * True if `flockstep add` is adding the directories to a job. Normally, if a recorded root is
+   * missing, a new directory may be assumed to be that root after a move. This flag disables the
+   * assumption, because the root may still exist on the masters' hosts.
    */
   readonly isAddition?: boolean;
 }

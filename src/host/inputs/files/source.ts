@@ -62,8 +62,8 @@ const statusOf = (typed: string, path: string): Stats => {
 };
 
 /**
- * With several sources, an input's name is its path as typed: absolute, or from the working
- * directory.
+ * Returns the prefix for the names of a source's inputs. With several sources, names start with the
+ * directory as the user typed it: `--input a --input b` gives `a/x` and `b/x`.
  */
 const prefixOf = (typed: string): string => {
   const path = posix.normalize(`${typed}/`);

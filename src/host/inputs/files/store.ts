@@ -28,8 +28,8 @@ export class InputStore {
   protected readonly bytesMax: number;
   private readonly contents: DurableContents;
   /**
-   * Whether an earlier scan may have stored files. If so, hashing a file first is cheaper than
-   * copying it again.
+   * Whether the store already existed when `add` was first called. If so, a file is probably stored
+   * already, so it is hashed first to avoid copying it again.
    */
   private hasContents: boolean | null = null;
 

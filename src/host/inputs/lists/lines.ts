@@ -79,8 +79,9 @@ export const readListText = async (
 };
 
 /**
- * Detects UTF-16 without a mark, in which ASCII characters have a NUL at every even or every odd
- * offset. NUL-terminated names of one letter look the same, so a line feed is also required.
+ * Detects UTF-16 without a byte order mark. In such text, every other byte of the ASCII characters
+ * is NUL: at even offsets (`nulAt` 0) for big-endian, and at odd ones for little-endian. A list of
+ * NUL-terminated one-letter names looks the same, so a line feed is also required.
  */
 const isUnmarked = (text: Buffer, nulAt: 0 | 1): boolean => {
   const head = text.subarray(0, UNMARKED_BYTES);

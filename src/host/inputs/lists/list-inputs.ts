@@ -142,9 +142,10 @@ export class ListedInputs {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);
     if (isOwn || !(await this.isLongRead(line, bases))) return true;
-    // Root leaves this file to another master. Masters compare digests of the names that they have
-    // listed, and adding this name makes root's digest differ from the others'. That forces root's
-    // second scan to check every line, in case the other master misses the file [P-155].
+    // Root leaves this file to another master, and must later verify that it was added. Root's
+    // second scan checks every line only if the masters have passed different names to
+    // `share.listed`. Passing this name on root alone creates such a difference, and so forces that
+    // check [P-155].
     share.listed?.(name);
     return false;
   }

@@ -77,8 +77,11 @@ const locationOf = async (protectedPath: ProtectedPath): Promise<Location | null
  * Returns the paths in an item's command that must be protected because they may be inputs.
  *
  * Paths that the item certainly reads, such as those after `<`, are always protected. If the job
- * itself created the old output, no others are. Otherwise, the remaining arguments are generally
- * protected too, unless they equal a `--makes` path or the script writes to them.
+ * itself created the old output, nothing else is. Otherwise these are protected too:
+ * - A path that is one of the item's values, unless it is also a `--makes` path and the creator of
+ *   the old output is unknown.
+ * - Any other path in the command, unless it is a `--makes` path, the `--workdir`, or a file that
+ *   the script writes.
  */
 const protectedPathsOf = ({ named, paths }: ItemPaths, { origin }: OldOutput): ProtectedPath[] =>
   named
@@ -104,9 +107,12 @@ const wouldBeInput = (name: string, selection: InputSelection): boolean =>
 
 /**
  * Finds a file in the old output that the user may have meant as an input: it is in an input
- * directory, and was left out only because it matches `--makes`. The same is true of output that
- * the job itself wrote there. So if it is unknown who created the old output, a file counts only if
- * it is below the declared path and an `--include` pattern selects it.
+ * directory, and the scan skipped it only because it matches `--makes`. Returns null if there is
+ * none.
+ *
+ * Output that the job itself wrote into an input directory also fits that description. If it is
+ * unknown who created the old output, stronger evidence is therefore required: the `--makes` path
+ * must be a directory that contains the file, and an `--include` pattern must select the file.
  */
 const findExcludedInput = async (
   old: OldOutput,

@@ -111,8 +111,9 @@ export class DeclaredOutputs {
     };
     const giveUp = async (why?: string): Promise<Refusal | null> => {
       await recordEnd();
-      // Report the failure only if the attempt is still wanted. If the lease was lost, the new
-      // holder may have caused it.
+      // Report the failure only if this attempt should still run. If this master has lost the
+      // item's lease, the failure may have been caused by the new lease holder working on the same
+      // path.
       return why !== undefined && (await control.isWanted()) ? refused(why) : null;
     };
     for (const old of outputs) {

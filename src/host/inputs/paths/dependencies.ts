@@ -41,8 +41,8 @@ const withinLimits = (paths: ComparedPath[]): ComparedPath[] => {
   const retained = fitting.slice(0, -1);
   const cut = paths[retained.length]?.name ?? '';
   return [
-    // Also drop the ancestors of the first omitted path: without entries for all their files, those
-    // directories would appear to have changed.
+    // Also drop the entries of directories that contain the first omitted path. Their records would
+    // be incomplete, so they would later appear to have changed.
     ...retained.filter(({ name }) => !cut.startsWith(`${name}/`)),
     { name: dirname(cut), directory: { unlisted: true } },
   ];
@@ -61,8 +61,8 @@ const unnamedAmong = (edited: readonly string[], named: readonly NamedPath[]): N
 
 interface Watched {
   /**
-   * Strings that are compared like programs although they are not files, such as the --setup
-   * command.
+   * Dependencies that are text rather than files, such as the --setup command. They are recorded
+   * along with the programs, so that a change to them is detected in the same way.
    */
   readonly constants?: readonly Program[];
   readonly fileWords?: (namesFile: NamesFile) => FileWords;
@@ -95,8 +95,8 @@ export const realDependencies = (
     return {
       end: () => files.end(),
       paths: async (hasFailed) => {
-        // Omit paths that changed during the command. Otherwise, steps that modify the same path in
-        // place would keep making each other outdated.
+        // Omit upstream outputs that changed while this command ran. Otherwise, two steps that
+        // modify the same path in place would keep making each other outdated.
         const read = (await unnamed.paths(hasFailed))
           .filter(({ during }) => during === undefined)
           .map((path) => ({ ...path, place: EDITED_OUTPUT }));

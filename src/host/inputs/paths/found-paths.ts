@@ -61,9 +61,9 @@ class PathFinder {
   }
 
   /**
-   * Handles a path that does not exist. It may be a wildcard, or the common prefix by which a
-   * program finds an index or a module, so sibling files with that prefix are returned as
-   * `similar`.
+   * Handles a path that does not exist. It may be a wildcard pattern. It may also be a prefix to
+   * which the program adds an extension, such as `ref` for `ref.idx`, so files named like that are
+   * returned in `similar`.
    */
   private async inspectMissing({ name, isLikePath }: NamedPath): Promise<Finding> {
     if (WILDCARD.test(name) && SEEMS_PATH.test(name)) {

@@ -138,8 +138,9 @@ const leftoverIn = async (
 ): Promise<string | null> => {
   const { name } = preparation;
   const isForeign = preparation.isForeign(path);
-  // If the leftover is a user's file, the problem probably concerns just this item, so suggest
-  // `--only`. If it is the job's own old output, every item is likely to be affected.
+  // Build the rerun options to suggest in the warning. If the leftover is a user's file, the
+  // problem probably concerns just this item, so include `--only`. If it is the job's own old
+  // output, every item is likely to be affected.
   const rerun = shellLine(['--rerun', 'all', ...(isForeign && name ? [`--only=${name}`] : [])]);
   const cleanAdvice = mayClean
     ? `repeat the command with --clean ${rerun}`
@@ -160,8 +161,8 @@ const leftoverIn = async (
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
-  // The file has the same size as after the last attempt, so the command restored a truncated file
-  // rather than appending to it.
+  // Do not warn if the file has grown back to the size that it had after the last attempt. The
+  // command has then restored a truncated file rather than appended to a complete one.
   if (preparation.lastBytes(path) === Number(now.size)) return null;
   const isContinued =
     (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));

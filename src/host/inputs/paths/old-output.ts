@@ -1,6 +1,7 @@
 /**
  * Examines the existing content of a `--makes` path before an attempt, and chooses which files to
- * back up. It does not modify them.
+ * back up. It does not modify them. A file belongs to the job if the job has a record of writing
+ * it, and otherwise to the user. Only the user's files are backed up.
  */
 import type { DeclaredOutput } from '../../../base/records/generated/declared-output.ts';
 import type { DryRun } from '../../../base/records/generated/dry-run.ts';
@@ -56,9 +57,9 @@ const originOf = (
 };
 
 /**
- * Returns `tree` with the stat result of each user's symbolic link replaced by that of its target,
- * if the target is a small file. Such targets need a backup, because a command may overwrite them
- * through the link.
+ * Prepares the backup of files that a command could overwrite through a symbolic link. For each
+ * link that belongs to the user and points to a small file, the returned tree has the stat result
+ * of the target instead of the link, so that the target's content is backed up.
  */
 const withLinkedFiles = async (tree: Tree, own: FileList): Promise<Tree> => {
   const files = new Map(tree.files);
@@ -155,7 +156,8 @@ export const planOutputActions = async (
     const keptAs = escapeRawBytes(await findBackupPath(path, name));
     actions.push({ path: shown(name), action: cleans ? 'move' : 'copy', keptAs, reason });
   }
-  // Report this case, because a first run would otherwise silently replace another tool's output.
+  // The path predates the job and gets no backup. Report that it would be overwritten, because it
+  // may be another tool's output.
   if (!cleans && old.isNew && tree.files.size > 0 && toSave.length + skipped.length === 0)
     actions.push({ path: shown('.'), action: 'overwrite', reason: OLDER_REASON });
   for (const name of skipped)

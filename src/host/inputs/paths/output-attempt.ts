@@ -50,9 +50,10 @@ export interface OutputAttempt {
 }
 
 /**
- * Implements `--clean`. A master may be suspended between any two calls, and resume after another
- * master has finished the item. The path is therefore first renamed atomically, and its files are
- * examined and deleted only under the new name.
+ * Implements `--clean`. This master could be suspended at any point, and resume after another
+ * master has finished the item. If it were deleting files in place, it would then delete the new
+ * output. The path is therefore first renamed atomically, and its files are examined and deleted
+ * only under the new name.
  */
 const clean = async (
   { path, tree, own, record }: OldOutput,
@@ -121,8 +122,9 @@ export const startOutputAttempt = async (
         const real = !cleans && after.files.get('.')?.isSymbolicLink() && (await realOf(path));
         const behind = real ? await listAfterAttempt(start, await readTree(real, cachedLstat)) : [];
         const listed = behind.length > 0 ? behind : await listAfterAttempt(start, after);
-        // Without --clean, a user's file whose content is unchanged does not become the job's: the
-        // command may merely have touched it, and could not recreate it.
+        // Without --clean, do not record a user's file as the job's if it still equals its backup.
+        // The command may have only updated its timestamp, and might be unable to recreate it if it
+        // were later deleted.
         return { item, origin, files: listed.filter(({ name }) => cleans || !intact.has(name)) };
       }),
   };

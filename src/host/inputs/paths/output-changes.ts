@@ -42,8 +42,9 @@ const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
   if (last === undefined) return () => false;
   const isBetween = (ms: number): boolean => last.modifiedMs < ms && ms < untilMs;
   // A file replaced by `mv` or `cp -p` has an old mtime, so only its ctime shows the change.
-  // However, copying the whole project resets every ctime. Ctimes are therefore ignored if the log
-  // itself has been copied, which makes its own ctime and mtime differ.
+  // However, copying the whole project resets every ctime, which would make all files appear
+  // changed. Such a copy is detected by the log's ctime differing from its mtime, and ctimes are
+  // then ignored.
   const isCopied = last.changedMs !== last.modifiedMs;
   return (status) => {
     if (status === null) return false;

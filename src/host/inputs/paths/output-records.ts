@@ -37,7 +37,10 @@ interface OpenRecord {
    * Null if it is unknown.
    */
   readonly timeIn: (directory: string) => Promise<number | null>;
-  /** Replaces the contents, unless another attempt has taken the path over. */
+  /**
+   * Rewrites the record with the result of `describe`, unless another attempt has since written its
+   * own record for the path.
+   */
   readonly end: (describe: () => Promise<Contents>) => Promise<void>;
 }
 

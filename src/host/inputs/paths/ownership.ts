@@ -51,8 +51,8 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
 };
 
 /**
- * Converts a version 1 record, which has a single digest for the whole path, so that either all its
- * files match or none does.
+ * Derives the list of the job's files from a record in the old format (version 1). That format has
+ * a single digest for the whole path, so either all the files match or none does.
  */
 const listOfVersion1 = async (
   { found, left }: DeclaredOutput,
@@ -65,8 +65,8 @@ const listOfVersion1 = async (
     left.file === undefined
       ? fitsDigests([...directories, ...files], left.tree)
       : file?.isFile() === true && !(await fileDiffers(root, left.file, file));
-  // Exclude files older than the job, because a version 1 record may include a file that the
-  // command merely moved in.
+  // Exclude files older than the job. A version 1 record may cover a user's file that the command
+  // merely moved to this path.
   return [...(isSame ? files : [])]
     .filter(([, status]) => fileTimesOf(status).modifiedMs >= jobStartMs)
     .map(([name, status]) => entryOf(name, status));

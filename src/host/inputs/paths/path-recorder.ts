@@ -1,7 +1,8 @@
 /**
  * Records the state of the paths that appear in a command, from one snapshot taken before it starts
- * and another after it ends. runner/changes/rules/path-rule.ts later uses the resulting entries to
- * decide whether the result is outdated.
+ * and another after it ends. A path that differs between them is assumed to have been written by
+ * the command. runner/changes/rules/path-rule.ts later uses the resulting entries to decide whether
+ * the result is outdated.
  *
  * Commands that name the same path share one snapshot of it until `expire` is next called. A
  * command's two snapshots may therefore span more time than the command itself. As a result, a
@@ -51,11 +52,15 @@ const CREATED_REMEMBERED = 65_536;
  * file gets its own entry. A larger directory gets a single digest.
  */
 const OWN_FILES_MAX = 64;
-/** The maximum number of changed files in one directory that get entries. */
+/**
+ * If more files than this change in a per-item directory during the command, the directory is
+ * recorded as `unlisted`, without entries for its files.
+ */
 const MEMBERS_MAX = 512;
 /**
- * The working directory is listed after this many failed lookups, plus one for each KiB of the
- * directory's size.
+ * `FileFinder` switches from individual stats to a listing of the working directory after this many
+ * failed lookups. A larger directory costs more to list, so each KiB of its size raises the
+ * threshold by one.
  */
 const LOOKUPS_PER_LISTING = 16;
 
@@ -63,8 +68,10 @@ type Snapshot = Promise<PathState | null>;
 type Status = BigIntStats | undefined;
 
 /**
- * Returns entries for the item's outputs in a shared directory. They let a later run distinguish
- * real outputs from other files that match the output patterns.
+ * Returns entries for the files that this item writes into a directory that all items share. When
+ * that directory is compared, all names that match the command's output patterns (`except`) are
+ * ignored. These entries let a later run distinguish real outputs from other files that happen to
+ * match.
  */
 const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
   (except === undefined ? [] : outputs)
@@ -142,12 +149,15 @@ export class PathRecorder {
   /** The paths whose snapshot was taken after the last `expire`. */
   private readonly present = new Set<string>();
   private readonly digests = new WeakMap<StatusListing, ReturnType<typeof digestsOf>>();
-  /** The paths that failed attempts have created. Their retries must record them as output too. */
+  /**
+   * The paths that failed attempts have created. A retry finds them already present, but must still
+   * record them as created by the command.
+   */
   private readonly created = new BoundedMap<true>(CREATED_REMEMBERED);
 
   /**
-   * Marks all snapshots as stale. Call this each time the master checks the command's executables
-   * for changes.
+   * Marks all snapshots as stale, so that they are refreshed on their next use. This is called each
+   * time the master polls the command's executables for changes.
    */
   expire(): void {
     this.finder.expire();
@@ -258,8 +268,9 @@ export class PathRecorder {
     if (after === undefined) return { ...entry, during };
     const change = changeBetween(before, after);
     const head = change === 'written' ? undefined : await headDigestOf(name, before);
-    // If only the ctime changed ('touched'), compare the start of the content, because a hard link,
-    // a chmod or a recall from tape also changes the ctime.
+    // If only the ctime changed ('touched'), compare the start of the content to see whether the
+    // file was really overwritten. A hard link, a chmod or a recall from tape also changes the
+    // ctime.
     if (
       change === 'written' ||
       (change === 'touched' && head !== (await headDigestOf(name, after)))

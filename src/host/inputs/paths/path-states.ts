@@ -2,9 +2,10 @@
  * Reads the current state of the files and directories that appear in commands, and compares it
  * with the state recorded in results.
  *
- * As with input files, a file is read again only if its stat result differs. Even then only its
- * beginning is read, because this may happen often: after the project is copied every stat result
- * differs, and a read-only command such as `results` cannot update the recorded state.
+ * A file's content is read only if its stat result differs from the recorded one, and even then
+ * only its beginning is read. The check must stay cheap because it can recur for every file: after
+ * the project is copied, all stat results differ, and a read-only command such as `results` cannot
+ * update the records.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -72,8 +73,8 @@ export interface PathState {
   /** Present only for a directory. Null if it has too many entries. */
   readonly listing?: StatusListing | null;
   /**
-   * The output patterns that were excluded from the listing, if any. `excepted` has the names that
-   * matched them.
+   * Patterns for the command's own output files, which were left out of the listing. `excepted` has
+   * the names that matched them.
    */
   readonly except?: readonly OutputPattern[];
   readonly excepted?: readonly string[];
@@ -86,7 +87,10 @@ export interface ListingScope {
   readonly enters?: (below: string) => boolean;
   /** Entries that match these patterns are neither examined nor counted. */
   readonly except?: readonly OutputPattern[] | undefined;
-  /** True for one item's output directory, which is listed regardless of its size and mode. */
+  /**
+   * Set for one item's output directory, which must always be listed in full. Otherwise, a
+   * directory is not listed if it has too many entries or is public, like /tmp.
+   */
   readonly isWhole?: boolean;
 }
 
@@ -204,8 +208,8 @@ type Files = readonly [string, BigIntStats][];
 type Digests = NonNullable<ComparedPath['directory']>;
 
 /**
- * Computes two digests, because copying a project may preserve timestamps to the microsecond or
- * only to the second.
+ * Digests the files' names, sizes and modification times. There are two digests, with times in
+ * microseconds and in whole seconds, because copying a project may truncate timestamps to either.
  */
 export const digestsOfAll = (files: Files): Digests =>
   files.length === 0
@@ -271,7 +275,10 @@ export class PathComparison {
     };
   }
 
-  /** Returns the entries that differ. A file added to a directory gets an entry with only its name. */
+  /**
+   * Returns the recorded paths that differ from the current files. The result may also include
+   * files that have been added to a recorded directory, as entries with only a `name`.
+   */
   readonly differing = async (paths: readonly ComparedPath[]): Promise<ComparedPath[]> => {
     const found: ComparedPath[] = [];
     const listed = new Map<string, BigIntStats | null>();

@@ -9,7 +9,10 @@ import type { PlannedAction } from './old-output.ts';
 
 export class PlannedActions {
   readonly actions: PlannedAction[] = [];
-  /** Items that would be rejected, other than those whose commands the dry run prints. */
+  /**
+   * The items passed to `addOther` that a real run would reject. `addShown` returns its rejection
+   * to the caller instead.
+   */
   readonly refused: { readonly name: string; readonly refusal: string }[] = [];
   private readonly corpus: RealCorpus;
 
@@ -18,8 +21,8 @@ export class PlannedActions {
   }
 
   /**
-   * Plans an item whose command is printed. Resolves to the reason why it would be rejected, or
-   * null.
+   * Plans one of the first few items, whose commands the dry run prints. Resolves to the reason why
+   * the item would be rejected, or null.
    */
   async addShown(values: CommandValues, conflictOf?: ConflictOf): Promise<string | null> {
     const plan = await this.corpus.planDeclared(values, conflictOf);

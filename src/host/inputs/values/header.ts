@@ -43,8 +43,8 @@ const columnOf = (rows: readonly RawRow[], at: number): string[] =>
   rows.map(({ cells }) => (cells[at] ?? '').trim()).filter((cell) => cell !== '');
 
 /**
- * Whether the numeric cells are headings such as 2020, 2021: consecutive years, above columns that
- * contain no years.
+ * Whether a row's numeric cells are column headings rather than data. They are if they are
+ * consecutive years, such as 2020 and 2021, and the cells below them are not years.
  */
 const hasYears = (names: readonly string[], below: readonly RawRow[]): boolean => {
   const years = names.filter((name) => NUMBER.test(name));
@@ -116,7 +116,8 @@ const checkTitles = ({ above, row, below }: Split): void => {
   if (first === undefined || last === undefined) return;
   const isTable = 2 * below.filter((each) => countValues(each) > 1).length > below.length;
   const isSetOff = last.line + 1 < row.line && (titles.length === 1 || countValues(row) > 2);
-  // A spreadsheet pads a title to the width of the table.
+  // Empty cells beside a single value suggest a title, because a spreadsheet exports every row at
+  // the full width of the table.
   const isPadded = last.cells.length > 1 && isAboveNumbers(row, below);
   if (isTable && (isSetOff || isPadded) && findDataCell(row, below) === undefined) return;
   const unnamed = row.cells.findIndex(

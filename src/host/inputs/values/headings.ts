@@ -27,7 +27,11 @@ interface Columns {
   readonly isTrimmed: boolean;
 }
 
-/** Handles an unnamed first column, in which R and pandas write row numbers or row names. */
+/**
+ * Handles an unnamed first column, in which R and pandas write row numbers or row names.
+ * `isMultiplied` means that the rows are combined with `:::` values, so the placeholder {1} is
+ * already taken.
+ */
 const unnamedColumn = (
   rows: readonly RawRow[],
   isMultiplied: boolean,
@@ -55,7 +59,8 @@ const hasPlace = (header: RawRow, at: number): boolean =>
 const mayHaveRowNames = (header: RawRow, below: readonly RawRow[]): boolean => {
   const { length } = header.cells;
   if (hasPlace(header, length) || header.cells.some(isEmpty)) return false;
-  // With `append = TRUE`, R repeats the header, and counts the rows from 1 again.
+  // With `append = TRUE`, R repeats the header and restarts the row numbers at 1. Skip the repeated
+  // headers here; `isCounted` allows for the restarts.
   const rows = below.filter(({ cells }) => cells[0] !== header.cells[0]);
   if (rows.length === 0 || rows.some(({ cells }) => cells.length !== length + 1)) return false;
   const names = rows.map(({ cells }) => cells[0]);
@@ -151,9 +156,10 @@ export const namedColumns = (
 };
 
 /**
- * Returns a row's extra values to the right of the table's `width` columns, such as a note. They
- * are added to this row only, so that adding a note does not turn every other row into a new item.
- * Returns null if the row must be rejected.
+ * Returns a row's extra values to the right of the table's `width` columns, such as a note in the
+ * margin. They become columns of this row only. An item is identified by its columns and values, so
+ * adding the column to the whole table would make every row run again. Returns null if the row must
+ * be rejected.
  */
 export const extraValuesOf = (
   row: RawRow,

@@ -128,8 +128,9 @@ const encodingNotice = (file: string): string =>
   `${shownAs(file)} is not UTF-8: it was read as Windows-1252`;
 
 /**
- * Whether all lines are distinct. If so, the scan needs no set of all names, which would add to its
- * peak memory use alongside the ledger.
+ * Whether all lines are distinct. If so, each line can serve as its item's name, and the code that
+ * adds the items need not remember every name to detect duplicates. That saves memory at the time
+ * when the ledger needs it too.
  */
 const areDistinct = (lines: Iterable<ValueLine>): boolean => {
   const seen = new Set<string>();
@@ -189,8 +190,8 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
   return unknownAmong(placeholders, columns).map((placeholder) => {
     const notice = unknownColumnNotice(placeholder);
     // For a positional placeholder such as {2}, suggest the column's name. Positions are not
-    // supported with a header: an item's identity ignores column order, so reordering the columns
-    // would change the command without making its result outdated.
+    // supported in a table with a header. A row remains the same item when its columns are
+    // reordered, so {2} could get a different value without the row running again.
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice

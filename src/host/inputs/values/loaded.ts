@@ -30,7 +30,8 @@ export interface LoadedValues {
   /** True if no two entries have the same text. */
   readonly isDistinct: boolean;
   /**
-   * Informational messages about how the values were read. A run that finds nothing new omits them.
+   * Informational messages about how the values were read, such as the column names found. They are
+   * usually not printed again when a run has no new items.
    */
   readonly description: readonly string[];
   /** Notices about likely mistakes. */

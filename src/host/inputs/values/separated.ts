@@ -155,7 +155,8 @@ const detectSeparator = (text: string): string => {
     if (length > 1 && share > best.share) best = { separator, share };
   }
   if (best.separator !== ',') return best.separator;
-  // The table may be a single column of numbers with decimal commas.
+  // The commas may be decimal commas. If a heading without a comma is followed only by numbers such
+  // as 3,14, read the table as a single column.
   const lines = head.split('\n').filter((line) => !isEmpty(line));
   const first = lines.findLastIndex((line) => !/^\s*[-+]?\d+,\d+\s*$/.test(line));
   const names = lines.slice(0, first + 1);
@@ -189,8 +190,9 @@ const withRowNames = (rows: RawRow[], separator: string, isQuoted: boolean): Raw
   if (!rows.every(({ cells }, index) => index <= at || cells.length === width)) return rows;
   const below = rows.slice(at + 1).map(({ cells }) => cells);
   const names = new Set(below.map(([name]) => name));
-  // Rule out two lookalikes: unquoted rows that merely end with a separator, and a one-cell header
-  // that is really a title.
+  // Rule out two other reasons why rows may have one more cell than the header. Unquoted rows may
+  // just end with a separator, which leaves their last cell empty. Or the supposed header may be a
+  // one-cell title above a two-column table.
   const isFull = 2 * below.filter((cells) => !isEmpty(cells.at(-1) ?? '')).length > below.length;
   const isTitle =
     separator !== ' ' && width === 2 && below.some(([name = '']) => !/^\d+$/.test(name));

@@ -1,7 +1,9 @@
 /**
- * Detects a table whose columns are separated by spaces, in order to reject it with advice. Such
- * tables are unsupported because only the command's placeholders distinguish them from a single
- * column of text, and `flockstep add` has no command to consult.
+ * Detects a table whose columns are separated by spaces, in order to reject it with advice.
+ *
+ * Such a table looks the same as a single column of text that contains spaces. The command's
+ * placeholders can reveal which was meant, but parsing must not depend on them, because
+ * `flockstep add` reads tables without a command.
  */
 import { parseCommand, placeholdersIn } from '../../../base/template/template.ts';
 import { positionBeyond } from '../../../base/template/foreign-placeholders.ts';

@@ -117,8 +117,9 @@ const hiddenRowsOf = (rows: readonly RawRow[], areSkipped: boolean): string[] =>
 };
 
 /**
- * Counts the extra header rows, such as a line of units, that a merged heading extends into. A cell
- * that is merged down to the last row is treated as a label next to the table instead.
+ * Counts the rows below the header that are still part of it, because a header cell is merged down
+ * into them. An example is a second line that gives units. Returns 0 if the merged cell reaches the
+ * table's last row: it is then a label beside the table, not a heading.
  */
 const headingRowsOf = (header: RawRow, below: readonly RawRow[]): number =>
   Math.max(

@@ -31,7 +31,8 @@ export const ITEMS_MAX = 10_000_000;
 const HEAD_BYTES = 512;
 
 /**
- * The only device that is accepted, as empty input. Reading any other device might never finish.
+ * The only device that is treated as a regular file. It supplies empty input, whereas reading
+ * another device might never finish.
  */
 const NULL_DEVICE = '/dev/null';
 
@@ -92,7 +93,10 @@ export const isRegular = (path: string): boolean => {
 
 /** Enforces the limits on line count and line length as chunks arrive. */
 class LineLimits {
-  /** How often each kind of line end has occurred. CR LF counts once for each kind. */
+  /**
+   * How often each line-ending byte has occurred. CR and LF are counted separately, and the larger
+   * count is taken as the number of lines, so that CR LF does not count as two.
+   */
   private readonly counts: Map<number, number>;
   private lineBytes = 0;
 

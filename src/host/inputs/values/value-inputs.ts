@@ -213,8 +213,9 @@ export class Values {
       this.options.onValues?.(values);
       if (share.isSample === true && visited > SAMPLED_INPUTS) continue;
       const text = escapeRawBytes(values.map(({ value }) => value).join(' '));
-      // Even distinct values may get the same name if it contains `\x`, because an escaped byte
-      // looks the same as a typed backslash sequence.
+      // Distinct values normally give distinct names, except if the name is truncated or contains
+      // `\x`: the raw byte 0xff is escaped as `\xff`, which looks the same as those four characters
+      // typed literally.
       const isUnique = isDistinct && !text.includes('\\x') && text.length <= NAME_CHARACTERS_MAX;
       const given = this.givenNames[visited - 1] ?? null;
       const isLong = values.some(isLongValue);
@@ -257,8 +258,9 @@ export class Values {
   }
 
   /**
-   * Prints the notices about the values, once. A repeated run omits the description of how they
-   * were read, unless there is a notice or a new item.
+   * Prints the warnings about the values, at most once per run. The informational description, such
+   * as the list of columns, is included only if the job has not seen these columns before or there
+   * is a warning. Otherwise `scan` prints it on finding the first new item.
    */
   private printNotices(loaded: LoadedValues, known: KnownColumns | null, share: ScanShare): void {
     if (this.hasRemarked) return;
@@ -307,7 +309,8 @@ export class Values {
    * inputs.
    */
   async list({ listed, signal }: ScanShare): Promise<void> {
-    // Only the root master can read a pipe.
+    // Skip the comparison if the values come from a pipe (`sources()` is null), because only the
+    // root master can read it.
     if (listed === undefined || this.sources() === null) return;
     const digest = await this.digest(signal);
     if (digest !== null) listed(digest);

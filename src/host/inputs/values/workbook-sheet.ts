@@ -119,8 +119,8 @@ class Grid {
 
   add(position: CellPosition, text: string): void {
     const { line, column } = position;
-    // Every row gets at least two cells, so that `findHeader` sees a title padded with empty cells,
-    // as it would in a CSV export.
+    // Every row gets at least two cells. A title above the table then has a trailing empty cell, as
+    // it would in a CSV export, so that header detection (`findHeader`) treats both formats alike.
     const row = this.byLine.get(line) ?? { line, cells: ['', ''], isOfWorkbook: true };
     this.byLine.set(line, row);
     if ((row.cells[column] ?? '') !== '') refuseDamaged(`${shown(position)} has two values`);

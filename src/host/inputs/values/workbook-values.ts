@@ -16,8 +16,9 @@ const DIGITS_SHOWN = 15;
 const [SECOND_MS, HOUR_MS, DAY_MS] = [1000, 3_600_000, 86_400_000];
 const [DAY_ZERO, DAY_ZERO_1904] = [Date.UTC(1899, 11, 30), Date.UTC(1904, 0, 1)];
 /**
- * The serial number of 29 February 1900. Spreadsheets count this nonexistent day, so earlier dates
- * are off by one.
+ * Spreadsheets store a date as a count of days, its serial number. This is the serial number of 29
+ * February 1900, a day that did not exist but that spreadsheets count. Earlier dates therefore need
+ * a correction of one day.
  */
 const LEAP_DAY = 60;
 /**

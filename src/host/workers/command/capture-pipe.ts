@@ -38,9 +38,10 @@ const PIPE_BYTES_MAX = 1024 * 1024;
 /** All pipes share this buffer, because each read is copied at once. */
 const READ_BUFFER = Buffer.allocUnsafe(READ_BYTES);
 /**
- * A read counts as long if it returns at least this fraction of the pipe's capacity. The pipe may
- * then have been full, because a write that does not fit in the current page starts a new one and
- * wastes the rest.
+ * A read counts as "long" if it returns at least this fraction of the pipe's capacity. A long read
+ * turns off the gaps, because the pipe may have been full and blocking the writer. A pipe can be
+ * full well below its capacity: a write that does not fit in the current page starts a new page,
+ * and the rest of the old one is wasted.
  */
 const LONG_READ_PART = 3 / 8;
 /** After this many reads, none of them long, each further read is followed by a gap. */
@@ -170,8 +171,8 @@ export class CapturePipe {
   }
 
   /**
-   * Reads directly at the end of a gap, because resuming the socket and pausing it again would take
-   * two more wake-ups.
+   * Reads the pipe synchronously at the end of a gap. Reading through the socket would mean
+   * resuming it and pausing it again, which costs two more wake-ups of the event loop.
    */
   private endGap(): void {
     this.gap = null;

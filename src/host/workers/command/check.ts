@@ -1,10 +1,11 @@
 /**
  * Checks that the command exists and is short enough for execve. Every master does so before it
- * takes work, so that a typing mistake costs one clear message instead of a failed attempt per
+ * takes work, so that a typing mistake causes one clear message instead of a failed attempt per
  * item.
  *
- * Not guaranteed: that the command can still be started later, that its interpreter exists, or that
- * it is short enough with the paths of each item. Each start reports its own errno.
+ * A command that passes may still fail to start: its program may be removed later, its interpreter
+ * may be missing, or an item's paths may make it too long. Such a failure is reported for the item,
+ * with its errno.
  */
 import { readFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
@@ -53,7 +54,10 @@ export const startLimits = (): StartLimits => {
   };
 };
 
-/** Reserved for what is added to the command: a master's options, or the `#!` line of a script. */
+/**
+ * Space reserved for arguments that may be added to the command: flockstep's own options when the
+ * command is passed on to a master, or the interpreter from a script's `#!` line.
+ */
 const HEADROOM_BYTES = 4096;
 
 /** Returns why even the shortest expansion of the command is too long, or null. */
@@ -113,7 +117,8 @@ const bytesAtMost = (texts: readonly string[]): number =>
 
 /**
  * Returns a function that checks an expanded command against the execve limits, and returns the
- * problem or null. `mark` is the ID that the worker host adds to each command's environment.
+ * problem or null. `mark` is an ID that flockstep adds to each command's environment in order to
+ * find its descendants, so it counts towards the limits too.
  */
 export const startChecker = (
   mark: string,

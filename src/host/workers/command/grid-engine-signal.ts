@@ -5,9 +5,13 @@ import { textOrEmpty } from '../../process/small-file.ts';
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
 /**
- * Returns how long after the latest USR1 a command's exit can be attributed to that signal. If USR1
- * announced a suspension, this is the delay until the suspension; if it signalled the soft time
- * limit, it is Infinity. Null if sge_shepherd(8) has sent no USR1.
+ * Returns the period after the latest USR1 during which a command's exit should be blamed on that
+ * signal. Grid Engine's sge_shepherd(8) sends USR1 for two reasons, which its trace file
+ * distinguishes:
+ * - To announce that the batch job will be suspended. The period is the delay until the suspension.
+ * - To signal the soft time limit. The period is Infinity.
+ *
+ * Returns null if it has sent no USR1.
  */
 export const usr1LastsMs = (spool = process.env['SGE_JOB_SPOOL_DIR']): number | null => {
   if (spool === undefined) return null;

@@ -9,7 +9,8 @@ import { readFileSync } from 'node:fs';
 import { textOrEmpty } from '../../process/small-file.ts';
 
 /**
- * A kill counts for this long, because commands that are killed together are reported one by one.
+ * How long an increase of the counter counts as recent. If several commands are killed at once,
+ * their exits are handled one by one, and only the first check would see the counter change.
  */
 const RECENT_MS = 5_000;
 

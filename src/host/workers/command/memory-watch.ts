@@ -11,7 +11,10 @@
  */
 import { readProcFile, threadsOf } from '../../process/process-tree.ts';
 
-/** The next sample is due when a set that grows at 4 GB a second would reach the limit. */
+/**
+ * The fastest expected growth of memory use, 4 GB per second. The next sample is scheduled for the
+ * time at which the largest set would reach the limit at this rate.
+ */
 const GROWTH_BYTES_PER_MS = 4_000_000;
 const PAUSE_MS = { least: 5, most: 250 };
 /**

@@ -7,8 +7,9 @@ export interface CommandOptions {
   /** How long the leftover processes of a command may hold its output after it exits. */
   readonly leftoverWaitMs: number;
   /**
-   * The number of bytes of each output stream to keep in the log. It also limits the output stored
-   * in the result, unless long output goes to separate files, which have their own limit.
+   * The number of bytes of each output stream to keep in the log. The same limit applies to the
+   * output in the item's result, unless the item has an `OutputSpool` (a directory for long
+   * output), whose `bytesMax` then applies instead.
    */
   readonly outputBytesMax: number;
 }

@@ -110,7 +110,8 @@ export class CommandOutput {
   /** The longest stream that the result is certain to hold completely. */
   private get wholeBytesMax(): number {
     const { spool, commands } = this.options;
-    // The last bytes before the limit may be withheld as part of an incomplete character.
+    // Subtract one, because a stream that exactly reaches the limit may have its last bytes held
+    // back by `OutputLimit`, which avoids cutting a UTF-8 character in two.
     return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? commands.outputBytesMax) - 1);
   }
 

@@ -1,10 +1,10 @@
 /**
- * Finds the scripts and binaries that a command names, so that editing one counts as a change of
+ * Finds the scripts and binaries that a command mentions, so that editing one counts as a change of
  * the command.
  *
- * Every word is tried, also inside an argument such as the script of `sh -c`. Data files do not
- * count, because a command may write to them. Not guaranteed: finding what the programs load or
- * start themselves.
+ * Every word is a candidate, including the words inside an argument such as the script of `sh -c`.
+ * Data files are excluded, because the command may write to them. Files that the programs
+ * themselves load or execute are not detected.
  */
 import { hash } from 'node:crypto';
 import { basename } from 'node:path';
@@ -111,9 +111,11 @@ const filesIn = async (
 };
 
 /**
- * Maps each word that names a program to its file, or to '' if it is not in PATH. `afterSetup` is
- * the environment as modified by `--setup`. If a word resolves to a different file there, its key
- * gets the FROM_SETUP suffix, so that it is never compared with the file in the master's own PATH.
+ * Maps each word that names a program to its file, or to '' if it is not in PATH.
+ *
+ * `afterSetup` is the environment as modified by `--setup`, which may change PATH so that a word
+ * such as `python` resolves to a different file. The key of such a word gets the FROM_SETUP suffix.
+ * This prevents a later check that has not run `--setup` from comparing it with the wrong `python`.
  */
 export const programFiles = async (
   command: readonly string[],
@@ -131,8 +133,9 @@ export const programFiles = async (
 };
 
 /**
- * Represents the --setup script and exported shell functions as programs. Only their digests are
- * stored, because the text may contain secrets.
+ * Returns `Program` entries for the --setup script and the exported shell functions that the
+ * command uses, so that editing them is detected like editing a program. Only digests are stored,
+ * because the text may contain secrets.
  */
 export const textsAsPrograms = (command: readonly string[], setup?: string): Program[] => [
   ...(setup === undefined ? [] : [{ name: SETUP_PROGRAM, sha256: hash('sha256', setup) }]),

@@ -19,9 +19,15 @@ import type { CapturePipe } from './capture-pipe.ts';
 import { signalGroup } from '../../process/process-group.ts';
 import { forSpawn, type Starter, type StartEvents, type StartRequest } from './starter.ts';
 
-/** A start is reported after this delay, so that a quick command needs no polling of its pipes. */
+/**
+ * The delay before `events.started` is called. That call starts the polling of the output pipes,
+ * which a command that finishes sooner does not need.
+ */
 const REPORT_DELAY_MS = 5;
-/** These variables change with each command. A change of any other needs a new process. */
+/**
+ * The environment variables that differ for each command, and are sent to the running process. If
+ * any other variable changes, the process must be replaced.
+ */
 const PER_COMMAND = /^FLOCKSTEP_(?:ITEM|TOKEN|INPUT|NAME|ATTEMPT|HOST)$/;
 const NEWLINE = 10;
 
@@ -37,7 +43,7 @@ interface Resident {
 interface Command {
   readonly request: StartRequest;
   readonly events: StartEvents;
-  /** Null once the start is reported. */
+  /** The timer that will call `events.started`, or null once it has been called. */
   unreported: NodeJS.Timeout | null;
   isInLine: boolean;
 }

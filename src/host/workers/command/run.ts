@@ -46,13 +46,15 @@ const GROUP_GONE_MS_MAX = 1000;
 const POLL_MS = 2;
 const POLL_MS_MAX = 50;
 /**
- * The wait for leftovers that hold neither output stream. It is short, because most are daemons,
- * but covers a filter that has closed its streams and is about to exit.
+ * How long to wait for leftovers that have neither stdout nor stderr open. Most of these are
+ * daemons that will never exit, so the wait is short. It is just long enough for a filter that has
+ * closed its streams and is about to exit.
  */
 const DETACHED_WAIT_MS = 250;
 /**
- * The result of an interrupted command is delayed by this, so that the master first learns that the
- * job is stopping.
+ * The time allowed for an outside signal to reach all processes of the job. An interrupted
+ * command's result is held back until this long after the signal, so that the master learns that
+ * the job is stopping before it sees the command fail.
  */
 const SIGNAL_SPREAD_MS = 1000;
 /**
@@ -68,8 +70,9 @@ const RESERVED_PAUSE_MS = 1_000;
  */
 const AFTER_FENCE_MS = 5_000;
 /**
- * If the outage check takes this long, the leftovers may just be waiting for a slow file server, so
- * they get more time.
+ * Before killing leftovers, `killLeftovers` checks for a file server outage. If that check itself
+ * takes this long, the server is slow and the leftovers may be waiting for it, so they get more
+ * time.
  */
 const SLOW_ANSWER_MS = 1_000;
 
@@ -171,7 +174,10 @@ export class CommandRun {
    * interrupted by that signal.
    */
   private warning: (Interruption & { readonly lastsMs: number }) | null = null;
-  /** The masks of the signals that the leader ignored, oldest first. */
+  /**
+   * Periodic samples of which warning signals the leader was ignoring, as bit masks, oldest first.
+   * See `noteWarning`.
+   */
   private readonly ignoredSamples: number[] = [];
   private killTimer: RunTimer | undefined;
   /** An empty group gets no further signal, because its id may be reused. */
@@ -347,15 +353,19 @@ export class CommandRun {
   }
 
   /**
-   * Like `noteSignal`, for a warning signal. If the command has no handler and survives, it ignored
-   * or never received the signal, so its result is valid. If it has a handler, any exit within
-   * `lastsMs` counts as an interruption, whatever the status.
+   * Records that the batch system has sent a warning signal, and decides how it affects this
+   * command's result. `catchingGroups` are the process groups that have a handler for the signal.
+   *
+   * A handler may make the command exit early with status 0, so if there is one, any exit within
+   * `lastsMs` counts as an interruption. A command that has no handler and keeps running has
+   * ignored or never received the signal, so its result is valid.
    */
   noteWarning(signal: string, catchingGroups: ReadonlySet<number>, lastsMs = Infinity): void {
     if (this.pid === null || this.state.phase !== 'running') return this.noteSignal(signal);
-    // A handler may already have run and replaced itself with SIG_IGN, so a newly ignored signal
-    // also counts as handled. The baseline is the second newest sample, because the newest may have
-    // been taken after the handler ran.
+    // A handler may already have run and set the signal to SIG_IGN, in which case it is no longer
+    // visible. So also assume a handler if the command ignores a warning signal that it did not
+    // ignore before. Compare with the second newest sample, because the newest may have been taken
+    // after the handler ran.
     const isNewlyIgnored = (this.ignoredSignals() & ~(this.ignoredSamples.at(-2) ?? 0)) !== 0;
     const isHandled = isNewlyIgnored || catchingGroups.has(this.pid);
     if (isHandled && lastsMs === Infinity) return this.noteSignal(signal);

@@ -29,8 +29,9 @@ export const functionDigest = (name: string, environment: Environment): string |
 };
 
 /**
- * Lists the functions with their digests. An unknown command name is recorded as an absent
- * function, so that exporting it later counts as a change.
+ * Lists the functions that the command uses, with their digests. A command name that is neither an
+ * exported function nor a program in PATH is listed too, with the digest ABSENT_PROGRAM. If the
+ * user later exports a function of that name, the command then counts as changed.
  */
 export const functionsOf = (command: readonly string[], environment: Environment): Program[] => {
   const [defined, missing] = [new Set<string>(), new Set<string>()];

@@ -1,9 +1,9 @@
 /**
- * Writes one output stream of one command to a file, asynchronously.
+ * Writes one output stream of one command to a file, asynchronously. The file is not synced.
  *
  * Guarantee: the file holds the stream from its first byte up to the first failed write. That
- * failure is reported and does not end the command. If the caller awaits what write() returns, at
- * most SPOOL_BACKLOG_BYTES and one chunk are held in memory. Not guaranteed: durability.
+ * failure is reported and does not terminate the command. If the caller awaits the promises that
+ * write() returns, at most SPOOL_BACKLOG_BYTES plus one chunk are held in memory.
  */
 import { close, createWriteStream, mkdir, open, write, writev, type WriteStream } from 'node:fs';
 import { dirname } from 'node:path';

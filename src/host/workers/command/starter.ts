@@ -24,8 +24,9 @@ export interface StartRequest {
 
 export interface StartEvents {
   /**
-   * Called a second time if a persistent process (resident-starter.ts) is replaced before it runs
-   * the command.
+   * Called when the command has started. With resident-starter.ts, which reuses one process for
+   * many commands, it is called again with the new pid if that process has to be replaced before it
+   * can run the command.
    */
   started(pid: number): void;
   /** Called instead of `started`, and never synchronously by `start`. */

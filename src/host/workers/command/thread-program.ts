@@ -1,8 +1,9 @@
 /**
- * The source code for the worker threads in thread-starter.ts. It is a string so that it needs no
- * separate bundle.
+ * The source code of the worker threads in which thread-starter.ts spawns commands. It is a string
+ * so that it needs no separate bundle.
  *
- * The main thread must read a child's wait status from /proc before the child is reaped. libuv
+ * Node reports a child that was killed by a real-time signal as successful, so the main thread
+ * reads the true wait status from /proc. That is possible only until the child is reaped. libuv
  * reaps a child only in the event loop that spawned it, so each worker thread blocks its event loop
  * until the main thread asks it to reap a command.
  */

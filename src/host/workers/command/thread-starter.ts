@@ -1,13 +1,14 @@
 /**
- * Starts commands with Node's spawn(). This is the fallback of python-starter.ts.
+ * Starts commands with Node's spawn(). This is the fallback when python-starter.ts cannot be used.
  *
- * Node reports a child that was killed by a signal without a name (32 to 64) as exit status 0, and
- * libuv reaps it before any JavaScript runs. So commands are spawned in threads that reap only on
- * request (thread-program.ts). On SIGCHLD the main thread first reads the zombie's wait status from
- * /proc, which supplies the signal that Node drops.
+ * If a child is killed by a real-time signal (32 to 64), Node reports exit status 0, and libuv
+ * reaps the child before any JavaScript can inspect it. Commands are therefore spawned in worker
+ * threads that reap only on request (thread-program.ts). On SIGCHLD, the main thread first reads
+ * the zombie's true wait status from /proc.
  *
- * Not guaranteed: seeing such a signal if /proc hides the status (a setuid program), or if more
- * than THREADS_MAX commands run and two of one thread end in the same instant.
+ * Such a signal can still be missed in two cases: if /proc hides the status, as for a setuid
+ * program, or if two commands that share a thread exit at the same instant. Threads are shared only
+ * when more than THREADS_MAX commands are running.
  */
 import { openSync } from 'node:fs';
 import { Worker } from 'node:worker_threads';

@@ -24,7 +24,10 @@ interface Termination {
    */
   readonly signal: 'SIGTERM' | 'SIGKILL';
   readonly killAtMs: number;
-  /** The termination has affected a command that was still running. */
+  /**
+   * True if the termination interrupted the command, as opposed to arriving after it had already
+   * finished.
+   */
   readonly hasCutShort: boolean;
 }
 
@@ -37,7 +40,10 @@ export type RunEvent =
   /** `leader-ended` also stands for a failed start. */
   | { readonly kind: 'started' | 'leader-ended' | 'ended' }
   | { readonly kind: 'terminate'; readonly cause: StopCause; readonly killAtMs: number }
-  /** The first signal is sent to the group. */
+  /**
+   * The termination's first signal is being sent to the process group. `hasMembers` is false if all
+   * of its processes have already exited.
+   */
   | { readonly kind: 'signalled'; readonly hasMembers: boolean }
   /** Some process still has stdout or stderr open after the command's main process has exited. */
   | { readonly kind: 'output-held' }
@@ -61,8 +67,8 @@ const stepTermination = (current: Termination | null, event: RunEvent): Terminat
     case 'signalled':
       return { ...current, hasCutShort: event.hasMembers };
     case 'output-held':
-      // Even if the group is empty, a stop cuts off the output of an escaped process that still
-      // holds the pipe.
+      // A process that has left the group (setsid) may still be writing output. A stop truncates
+      // that output, so the command counts as cut short even if its group is empty.
       return current.cause === 'stop' ? { ...current, hasCutShort: true } : current;
     case 'grace-over':
       return { ...current, signal: 'SIGKILL' };

@@ -4,10 +4,10 @@
  * A ticket is a stored record that authorizes one batch job to run, until it is revoked ("void"). A
  * slot is one requested node: a ticket and its replacements.
  *
- * Batch jobs are counted by their valid tickets, never by the batch system's queue listing. A
- * listing can only cause a ticket to be revoked, and a batch job with a revoked ticket does no
- * work. A wrong listing may therefore cost a place in the queue, but never puts more nodes to work
- * than were requested.
+ * Batch jobs are counted by their valid tickets, never by the batch system's queue listing, which
+ * may be wrong. If a listing omits a batch job, its ticket is revoked before a replacement is
+ * submitted, and a batch job with a revoked ticket does no work. At worst, the replacement must
+ * wait in the queue from the start, but no more nodes work than were requested.
  */
 import type { Queue } from '../../../base/records/record-kinds.ts';
 
@@ -55,13 +55,14 @@ export interface Situation {
 }
 
 /**
- * What the caller requests in addition to the `due` nodes. The total is always capped at
- * `Situation.nodes`.
+ * The nodes that the caller wants, in addition to the released nodes with the policy `due`, which
+ * are requested again by default. The total is always capped at `Situation.nodes`.
  */
 export interface NodeDemand {
   /**
-   * The minimum number of batch jobs. Set only on a user's behalf, because it also replaces slots
-   * that were permanently abandoned.
+   * The minimum number of batch jobs. New slots are created if necessary, which brings back nodes
+   * that flockstep had decided not to replace. Set this only to carry out a user's request for
+   * nodes.
    */
   readonly atLeast?: number;
   /** How many more nodes to request, from those released as idle or never requested. */
@@ -148,9 +149,10 @@ const stateFinder = (
 };
 
 /**
- * Returns when a ticket's node should be requested again, or null for never. If a replacement
- * ticket has no batch job id, its request may never have reached the queue, so the node is still
- * `due`.
+ * Returns when a ticket's node should be requested again after the ticket is revoked, or null for
+ * never. Normally this is the ticket's stored policy. A ticket that replaces another but has no
+ * batch job id defaults to `due`: its submit request may have been lost, so the replacement is
+ * still needed.
  */
 export const recallPolicyOf = ({ returns, replaces, id }: OpenTicket): RecallPolicy | null =>
   returns ?? (replaces > 0 && id === null ? 'due' : null);
@@ -185,8 +187,9 @@ export const reviewTickets = (
       voidings.push({ ticket, returns: 'due' });
       continue;
     }
-    // An exiting master checks only its own slot's ticket, which it may have submitted earlier
-    // without getting a response.
+    // An exiting master has no time to investigate other slots. It checks only the ticket in
+    // `demand.leaving`, which may belong to a successor that it tried to submit earlier without
+    // getting a response.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
     const isOwed = isInCharge && recallPolicyOf(ticket) !== null;
     const matters = isOwn ? ticket.id === null : isShort || isOwed;

@@ -70,9 +70,12 @@ export const historyOf = (names: readonly string[], slot: string): SlotHistory =
 const FRUITLESS_MIN = 3;
 
 /**
- * Returns why a slot with this history must not be started again, or null. An item with checkpoints
- * may need `maxInterruptions` allocations, or more if it started late in the first. If
- * `maxInterruptions` is 0, it may need any number.
+ * Returns why a slot with this history must not be started again, or null. A slot is given up after
+ * --max-replacements, or after too many consecutive allocations in which no command finished.
+ *
+ * The second limit allows for a long command that resumes from checkpoints. It may legitimately
+ * span `maxInterruptions` allocations, or more if it started near the end of the first. If
+ * `maxInterruptions` is 0, interruptions are unlimited and this limit does not apply.
  */
 export const whyNoStart = (
   { interrupted, fruitless }: SlotHistory,
@@ -113,9 +116,9 @@ const TRANSIENT_ERRORS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * `wasAskedToLeave` is true if a signal or the end of the allocation made this master exit. Any
- * other interruption means that the whole job was stopped, for example by `--plateau`, and a
- * replacement would undo that stop.
+ * Classifies the end of an allocation from its master's exit. `wasAskedToLeave` is true if a signal
+ * or the end of the allocation made this master exit. Without it, E_INTERRUPTED means that the
+ * whole job was stopped, for example by `--plateau`, so the node must not be replaced.
  */
 export const classifyAllocationEnd = (
   { exitCode, error, rank }: Outcome,

@@ -142,7 +142,10 @@ const homeDirectory = (): string =>
 
 type DefaultsFile = 'sge_request' | 'sge_qstat';
 
-/** The files of sge_request(5) or sge_qstat(5), without comments: the site's, and then the user's. */
+/**
+ * Reads the files of default options for qsub (sge_request(5)) or qstat (sge_qstat(5)), with
+ * comments removed. The site's file comes first, then the user's.
+ */
 export const defaultFiles = (file: DefaultsFile): { path: string; text: string }[] => {
   // Debian's commands use this root if the variable is not set.
   const { SGE_ROOT: root = '/var/lib/gridengine', SGE_CELL: cell = 'default' } = process.env;
@@ -168,8 +171,9 @@ export const defaultOption = (
 };
 
 /**
- * Throws if qstat's default options filter the listing. The command line cannot override such
- * filters: even `-q '*'` hides jobs that fit no queue.
+ * Throws if qstat's default options filter its listing, which could hide our batch jobs. The
+ * command line cannot cancel such a filter: even the wildcard `-q '*'` still hides jobs that cannot
+ * run in any queue.
  */
 export const requireUnfilteredQstat = (): void => {
   const found = defaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);

@@ -1,7 +1,8 @@
 /**
- * Builds the qsub options that request one node's CPUs, memory and GPUs. Grid Engine has no
- * standard options for these: each site defines its own parallel environments (sge_pe(5)) and
- * resources (complex(5)), so their names are looked up.
+ * Builds the qsub options that request one node's CPUs (which Grid Engine calls slots), memory and
+ * GPUs. Grid Engine has no standard options for these. Each site defines its own parallel
+ * environments (sge_pe(5)), through which a job gets several slots, and its own resources
+ * (complex(5)), so their names are looked up.
  */
 import { FlockstepError, refuseUsage } from '../../../base/errors/errors.ts';
 import { plural, sizeText } from '../../../base/strings/words.ts';
@@ -214,9 +215,10 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
 };
 
 /**
- * Requests a whole node. With a slot range, Grid Engine grants all free slots of one host, which is
- * the whole host if an exclusive resource is also requested. Otherwise, the range's lower bound
- * keeps the batch job off nearly full hosts.
+ * Requests a whole node, as a range of slots from the size of the smallest host to that of the
+ * largest. Grid Engine then grants all free slots of one host. If the site has a resource for
+ * exclusive use, it is requested too, which guarantees the whole host. Without it, a large host may
+ * be partly occupied, but the batch job still gets at least as many slots as the smallest host has.
  */
 const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slots => {
   const counts = instances.map(({ slots }) => slots);
@@ -365,8 +367,8 @@ const wholeMemoryOptions = (
 };
 
 /**
- * Builds the resource options for one node. `options` are the user's hard requests, which are never
- * overridden. Throws E_USAGE if no host fits.
+ * Builds the resource options for one node. `options` are the user's mandatory ("hard") qsub
+ * requests, which are never overridden. Throws E_USAGE if no host fits.
  */
 export const nodeRequest = async (
   request: AllocationRequest,

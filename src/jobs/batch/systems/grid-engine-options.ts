@@ -19,7 +19,11 @@ const WITH_SEVERAL_VALUES = /^-(binding|adds|mods|clears)$/;
  * script.
  */
 const UNSUPPORTED = /-(t|tc|verify|help|@|C|S|(sync|now|b)\s+[yYtT1]\w*|w\s+[vp])/;
-/** Options that are unsupported in a defaults file, because only -clear can override them. */
+/**
+ * Unsupported options that must also be rejected in qsub's defaults files (sge_request(5)).
+ * flockstep cannot turn them off on the command line, except with -clear, which would drop all
+ * other defaults too.
+ */
 const UNSUPPORTED_DEFAULT = /-(t|verify|sync\s+[yYtT1]\w*)/;
 
 /**
@@ -55,7 +59,10 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
   return options;
 };
 
-/** Removes -soft and the soft requests that follow it. */
+/**
+ * Keeps only the mandatory ("hard") requests. In qsub, the -l and -q options that follow -soft are
+ * mere preferences, until the next -hard.
+ */
 export const hardOptions = (options: readonly NativeOption[]): NativeOption[] => {
   let isSoft = false;
   return options.filter(([name]) => {

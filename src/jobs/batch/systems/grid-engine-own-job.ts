@@ -99,7 +99,11 @@ const timeLeftMs = (environment: Environment, elapsedMs = (): number => 0): numb
   return 1000 * seconds - Math.max(elapsedMs(), sinceJobStartMs(environment));
 };
 
-/** sge_execd counts whole seconds, and may start its timer just before writing the job's files. */
+/**
+ * A kill counts as caused by the time limit if less than this remains by our calculation. That
+ * calculation is inexact: sge_execd counts whole seconds, and may start its timer just before it
+ * writes the config file.
+ */
 const LIMIT_TOLERANCE_MS = 2_000;
 
 /** Whether the signal just received was caused by a time limit rather than by qdel. */

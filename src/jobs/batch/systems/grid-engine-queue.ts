@@ -108,7 +108,10 @@ export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean>
   );
 };
 
-/** A hold caused by a dependency is released automatically, so it needs no remedy. */
+/**
+ * Describes a held job. If it is held only until another job ends, it is released automatically, so
+ * the user gets no advice.
+ */
 const held = ({ xml }: QstatEntry): QueueWait => ({
   reason: 'held',
   isStuck: false,

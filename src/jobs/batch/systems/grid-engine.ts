@@ -44,9 +44,10 @@ import {
 const REQUEUE_STATUS = 99;
 
 /**
- * The empty -C prefix disables directives in the script, and -V exports the environment as sbatch
- * does. The script opens its own log, because if Grid Engine fails to open a log, the job stays in
- * the queue forever in state Eqw.
+ * Options for every batch job, unless the user overrides them. `-C ''` stops qsub from reading
+ * directives in the script, and -V passes on the environment. Output goes to /dev/null and the
+ * script opens its own log, because if Grid Engine fails to open a log, the job stays in the queue
+ * forever in the error state Eqw.
  */
 const FIXED: readonly NativeOption[] = [
   ['-S', '/bin/bash'],
@@ -102,7 +103,8 @@ const plan: BatchSystem['plan'] = async (request) => {
   const optionsWith = (ofNode: readonly NativeOption[]): string[] =>
     [
       ...(has('-clear') ? [['-clear']] : []),
-      // A defaults file may have left -soft in effect.
+      // Make the following requests mandatory. A defaults file may end with -soft in effect, which
+      // would turn them into mere preferences.
       ['-hard'],
       ...own,
       ...(request.partition === undefined ? [] : [['-q', request.partition]]),
@@ -120,8 +122,8 @@ const plan: BatchSystem['plan'] = async (request) => {
 };
 
 /**
- * Omits memory and GPUs, because the options alone do not show whether the site counts them per
- * slot.
+ * Returns the CPUs that these qsub options request. Memory and GPUs are omitted, because the
+ * options do not show whether the site multiplies those amounts by the number of CPUs.
  */
 const roomOf: BatchSystem['roomOf'] = (options) => {
   const [, slots = '1'] = lastOptionValues(groupOptions(options), '-pe') ?? [];
@@ -196,7 +198,10 @@ const ownId = (): string | undefined => jobIdIn(process.env);
 const ownEntry = async (jobs: BatchJobs): Promise<QstatEntry | undefined> =>
   (await listGridEngineJobs(jobs)).find(({ id }) => id === ownId());
 
-/** h_rt and qdel send the same signals, but only qdel gives the job the state `d`. */
+/**
+ * Whether the user has cancelled this batch job with qdel. The hard time limit (h_rt) sends the
+ * same signals, but only qdel gives the job the state `d` in qstat.
+ */
 const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   try {
     return (await ownEntry(jobs))?.letters.includes('d') === true;
@@ -210,8 +215,8 @@ const isCancelled = async (jobs: BatchJobs): Promise<boolean> => {
 const isRequeueForbidden = async (): Promise<boolean> => {
   const setting = jobSetting(process.env, 'forbid_reschedule');
   if (setting !== undefined) return setting !== '0';
-  // If this host may not run qconf, it cannot submit a successor either, so assume that requeueing
-  // is allowed.
+  // A host that is not allowed to run qconf cannot submit a new batch job either. Requeueing is
+  // then the only option, so assume that it is allowed.
   const lines = await runGridEngineCommand(['qconf', '-sconf']).catch(onFailure([]));
   return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
 };
@@ -219,8 +224,9 @@ const isRequeueForbidden = async (): Promise<boolean> => {
 const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
   if (!isKillAnnounced(process.env))
     return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;
-  // The job is being killed, so it cannot requeue itself. If the cause is the hard time limit, its
-  // exit status is ignored. If the cause is `qmod -rj`, it is already back in the queue.
+  // Grid Engine is already killing the job, so exiting with REQUEUE_STATUS would have no effect.
+  // Check why: after `qmod -rj`, the job is already back in the queue, whereas after the hard time
+  // limit, a new batch job must be submitted.
   const own = await ownEntry(jobs);
   return own !== undefined && gridEngineStateOf(own) === 'waiting' ? 'requeued' : 'forbidden';
 };
@@ -239,8 +245,8 @@ const requeueLine = (max: number): string =>
   ].join('\n  ');
 
 /**
- * PBS also has a qsub. If both systems are in PATH, the first qsub belongs to the system whose
- * other commands are in the same directory.
+ * PBS also has a program called qsub, so check that the one found in PATH is Grid Engine's. It is
+ * taken to be PBS's if it is in the same directory as pbsnodes, and Grid Engine's qconf is not.
  */
 const isInstalled = (): boolean => {
   const [qsub, qconf, pbsnodes] = ['qsub', 'qconf', 'pbsnodes'].map((name) => {

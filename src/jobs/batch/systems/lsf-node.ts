@@ -1,7 +1,8 @@
 /**
- * Builds the bsub options that request a whole node. -x is not enough: only some queues accept it,
- * and a master uses only the slots granted to its job. The request therefore gives a slot range,
- * from the queue's smallest host to its largest.
+ * Builds the bsub options that request a whole node. The exclusive option -x is not enough: only
+ * some queues accept it, and a master uses only the slots (CPUs) that were granted to its job. The
+ * request therefore asks for a range of slots, from the size of the queue's smallest host to that
+ * of its largest.
  */
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 import { plural } from '../../../base/strings/words.ts';

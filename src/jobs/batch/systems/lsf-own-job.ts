@@ -1,8 +1,9 @@
 /**
  * Queries about the LSF batch job that this master runs in.
  *
- * LSF needs no `isEnding`: bkill sends INT and then TERM to every process, which the master already
- * handles as a first and a second stop signal.
+ * Unlike Slurm and PBS, LSF does not implement `EnclosingJob.isEnding`, which detects that KILL
+ * will soon follow a TERM. bkill sends INT and then TERM to every process, and a second stop signal
+ * already makes the master terminate its commands.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
@@ -20,9 +21,10 @@ const DAY_MS = 86_400_000;
 export const ownLsfJobId = (): string | undefined => process.env['LSB_JOBID'];
 
 /**
- * Checks the job's history for a bkill. bkill, brequeue, preemption and memory limits all send the
- * same signals, and bjobs shows no difference until the job has ended. If the history is
- * unavailable, INT is attributed to bkill unless a limit warning preceded it.
+ * Whether a user has cancelled this batch job with bkill. This needs the job's history (bhist):
+ * bkill, brequeue, preemption and memory limits all send the same signals, and bjobs shows no
+ * difference until the job has ended. If the history is unavailable, bkill is assumed if the first
+ * signal was INT, because LSF announces a time limit with USR2 first.
  */
 export const isLsfJobCancelled: BatchSystem['isCancelled'] = async (_jobs, signals = new Set()) => {
   if (!signals.has('SIGINT') && !signals.has('SIGTERM')) return false;
@@ -52,7 +54,8 @@ const STARTED = /^\w{3} (\w{3} +\d+) (\d\d:\d\d:\d\d)( \d{4})?: (\[\d+\] )?start
 const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
   const [, day, time] = lines.map((line) => STARTED.exec(line)).findLast(Boolean) ?? [];
   if (day === undefined) return 0;
-  // bjobs prints no year, and the server's clock may be ahead.
+  // bjobs may print no year, so choose the latest year that puts the start in the past. Allow it to
+  // be up to a day in the future, because the server's clock may be ahead.
   const year = new Date(nowUnixMs).getUTCFullYear();
   const ages = [year + 1, year, year - 1].map(
     (each) => nowUnixMs - Date.parse(`${day} ${each} ${time} UTC`),

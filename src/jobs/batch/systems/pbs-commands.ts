@@ -11,8 +11,9 @@ export const serverIn = (environment: Environment): string | undefined =>
   environment['PBS_DEFAULT'] || environment['PBS_SERVER'] || undefined;
 
 /**
- * A job submitted to the default server must keep using it, so drop any server variables that the
- * current shell sets.
+ * Returns the environment for PBS commands. `server` is undefined if the job was submitted to the
+ * default server. In that case, remove the variables with which the current shell could redirect
+ * the commands to another server.
  */
 export const pbsEnvironment = (
   server: string | undefined,

@@ -5,8 +5,8 @@ import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 export interface Destination {
   /**
-   * The queue's hosts. Empty if the server does not list them. Without -v, pbsnodes sums the vnodes
-   * of each host.
+   * The queue's hosts. Empty if the server does not list them. A host may be divided into virtual
+   * nodes, but pbsnodes without -v reports its total resources.
    */
   readonly hosts: readonly PbsAttributes[];
   /** All of the server's hosts, including those of other queues. */
@@ -31,8 +31,8 @@ const routesOf = (name: string, queues: Objects): string[] => {
 
 /**
  * Whether the host provides the string and boolean resources in `chunk`, which is PBS's term for a
- * per-host request. Some sites tie hosts to queues through a custom resource, such as `Qlist`, in
- * default_chunk.
+ * per-host request. This matters because some sites tie hosts to queues that way: a queue's
+ * default_chunk requests a custom resource, such as `Qlist=long`, that only its own hosts offer.
  */
 const offers = (host: PbsAttributes, chunk: PbsAttributes): boolean =>
   [...chunk].every(([resource, value]) => {
@@ -84,7 +84,8 @@ export const destinationOf = async (
   const name = named || (settings?.get('default_queue') ?? named);
   const routes = routesOf(name, queues);
   const all = [...nodes.values()];
-  // A queue that has nodes of its own uses no others, and no other queue uses them (check.cpp).
+  // If any nodes are assigned to a queue, it runs jobs only on those. Otherwise it uses the nodes
+  // that are assigned to no queue. See check.cpp in PBS's scheduler.
   const hosts = routes.flatMap((queue) => {
     const own = all.filter((host) => host.get('queue') === queue);
     const usable = own.length > 0 ? own : all.filter((host) => !host.has('queue'));

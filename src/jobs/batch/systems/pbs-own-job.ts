@@ -15,7 +15,10 @@ import { processState } from '../../../host/process/process-table.ts';
  * s apart by default (kill_delay).
  */
 const ENDING_TIMEOUT_MS = 3_000;
-/** How often pbs_mom measures a job by default ($max_check_poll). */
+/**
+ * The longest interval at which PBS's node daemon, pbs_mom, updates a job's used wall time by
+ * default ($max_check_poll).
+ */
 const POLL_MS_MAX = 120_000;
 /** How long to allow for the job's other processes to react to the same signal. */
 const SIGNAL_SPREAD_MS = 200;
@@ -28,8 +31,8 @@ const ownJob = async ({ cluster }: BatchJobs): Promise<PbsAttributes | undefined
 };
 
 /**
- * Deletion by the scheduler is a preemption, not a cancellation. A job that is no longer listed was
- * forcibly deleted.
+ * Whether a person has deleted this batch job. Deletion by the scheduler is a preemption, and does
+ * not count. A job that is no longer listed was deleted by force, which does count.
  */
 export const isPbsJobCancelled = async (jobs: BatchJobs): Promise<boolean> => {
   const job = await ownJob(jobs);
@@ -70,7 +73,10 @@ const queryOf = (environment: Environment): string[] => [
 const jobIn = (lines: readonly string[]): PbsAttributes | undefined =>
   [...parsePbsObjects(lines).values()][0];
 
-/** The wall time that the job has used, as far as the server knows. */
+/**
+ * Estimates the wall time that the job has used. The server's figure may be up to POLL_MS_MAX old,
+ * so the time since the job's start is used to refine it.
+ */
 const usedMsOf = (job: PbsAttributes | undefined): number => {
   const measuredMs = 1000 * (parsePbsTime(job?.get('resources_used.walltime')) ?? 0);
   const sinceStartMs = Date.now() - Date.parse(`${job?.get('stime') ?? 'unknown'} UTC`) || 0;
@@ -96,12 +102,12 @@ const hasSessionEnded = (): boolean => {
 };
 
 /**
- * Whether the TERM just received came from PBS ending the job, rather than from a user. PBS signals
- * the whole session, so the job's login shell dies. A pbsdsh task has no such shell, so the server
- * is queried too.
+ * Whether the TERM just received means that PBS is ending the job, rather than that a user has run
+ * `kill`. PBS signals the whole session, so one sign is that the job's login shell has died. A task
+ * started by pbsdsh has no such shell, so the server is queried too.
  *
- * KILL follows after 10 s by default. Commands run in their own sessions and get no signal from
- * PBS, so the master terminates them immediately.
+ * If PBS is ending the job, KILL follows after 10 s by default. Commands run in their own sessions
+ * and get no signal from PBS, so the master then terminates them immediately.
  */
 export const isPbsJobEnding = async (
   environment: Environment,

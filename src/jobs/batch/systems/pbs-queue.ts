@@ -68,7 +68,8 @@ const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait 
       remedy: 'Submit again without that dependency.',
     };
   if (awaited.length > 0) return { reason: 'held until another batch job ends', isStuck: false };
-  // The server gives its reason when it holds a job that cannot be started (req_runjob.c).
+  // A system (`s`) or password (`p`) hold with such a comment means that the server tried to start
+  // the job and gave up (req_runjob.c in PBS's source).
   if (/[sp]/.test(holds) && /held|password/i.test(comment))
     return {
       reason: comment,

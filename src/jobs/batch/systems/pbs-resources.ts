@@ -1,4 +1,8 @@
-/** The chunk of a PBS job: the resources that it gets on its one host. See pbs_resources(7B). */
+/**
+ * Computes the CPUs, memory and GPUs that a PBS batch job requests. PBS calls the resources on one
+ * host a "chunk", as in `-l select=1:ncpus=4:mem=8gb`. Each of flockstep's batch jobs has exactly
+ * one. See pbs_resources(7B).
+ */
 import { RESOURCES, type Resources } from '../../../base/records/items/needs.ts';
 import type { AllocationRequest } from '../batch-system.ts';
 import { refuseOption, describeResourceShortage } from '../native-options.ts';
@@ -74,8 +78,9 @@ const rejectOversizedChunk = (hosts: readonly Resources[], needs: Resources): ne
 };
 
 /**
- * Formats an amount. Memory that is not a whole number of megabytes is given in kilobytes, because
- * rounding up a host's total would exceed it.
+ * Formats an amount for qsub. Memory that is not a whole number of megabytes is given in kilobytes.
+ * It may be a host's entire memory, and rounding that up to megabytes would request more than the
+ * host has.
  */
 const amountText = (resource: keyof Resources, amount: number): string => {
   if (resource !== 'memoryBytes') return String(amount);
@@ -112,8 +117,8 @@ export const chunksFor = async (
     ...room,
   };
   const destination = await destinationOf(server, queue, given);
-  // A site-specific PBS hook may move a job that is too large for the default queue to another
-  // queue.
+  // If no queue was named and the job fits no host of the default queue, consider all hosts,
+  // because a site-specific PBS hook may move the job to another queue.
   const mayMove =
     queue === '' &&
     destination.hosts.every((host) => describeResourceShortage(sizeOf(host), needs) !== null);

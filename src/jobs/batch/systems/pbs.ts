@@ -1,8 +1,10 @@
 /**
- * OpenPBS and PBS Professional as a BatchSystem, through qsub, qselect, qstat, qdel and pbsnodes.
+ * Implements BatchSystem for OpenPBS and PBS Professional, using qsub, qselect, qstat, qdel and
+ * pbsnodes.
  *
  * With `-r y`, the server itself restarts a batch job whose node fails (node_fail_requeue). In all
- * other cases a master submits its successor, because users may not requeue a job.
+ * other cases, an exiting master submits a new batch job to continue the work, because PBS does not
+ * let ordinary users requeue one.
  */
 import type { Environment } from '../../../base/records/environment.ts';
 import { FlockstepError } from '../../../base/errors/errors.ts';
@@ -45,8 +47,9 @@ const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessE
 };
 
 /**
- * The exit statuses of qsub after which the server may still have queued the batch job: none at
- * all, PBSE_SYSTEM and PBSE_PROTOCOL (int_rdrpy.c).
+ * The exit statuses of qsub after which the server may still have queued the batch job: null (qsub
+ * was killed or timed out), and the low bytes of the errors PBSE_SYSTEM and PBSE_PROTOCOL
+ * (int_rdrpy.c in PBS's source).
  */
 const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 15_031 % 256]);
 
@@ -83,8 +86,9 @@ const submit: BatchSystem['submit'] = async (jobs, script, options) => {
 };
 
 /**
- * Shell code for the start of the batch script. It corrects NCPUS, because that determines the
- * number of workers (jobs/site/cpus.ts).
+ * Shell code for the start of the batch script. It restores the submitter's PATH and
+ * OMP_NUM_THREADS. For a whole node, it also raises NCPUS from the number of CPUs requested to the
+ * number that the node has, because NCPUS determines the number of workers (jobs/site/cpus.ts).
  */
 const PREAMBLE = `# Restore PATH and OMP_NUM_THREADS: PBS starts a login shell and sets the latter to the CPU count.
 export PATH="\${PBS_O_PATH:-$PATH}" OMP_NUM_THREADS="\${${VARIABLES.threads}:-}"

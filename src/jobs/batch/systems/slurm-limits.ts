@@ -1,8 +1,11 @@
 /**
- * Compares a waiting batch job with the limits of its QOS and account, to find out whether it can
- * ever start. Without DenyOnLimit, Slurm accepts a job that exceeds a limit by itself, and shows
- * the same pending reason as for a job that is merely waiting for others to finish
- * (_qos_job_runnable_post_select in acct_policy.c).
+ * Compares a waiting batch job with the limits of its account and QOS (quality of service), to find
+ * out whether it can ever start.
+ *
+ * Unless the QOS has the DenyOnLimit flag, Slurm accepts a job that alone exceeds a limit, such as
+ * one with 16 CPUs where a user may use 8 in total. It then shows the same pending reason as for a
+ * job that only has to wait for the user's other jobs (_qos_job_runnable_post_select in
+ * acct_policy.c).
  */
 import { fieldIn, nodeGroups, scontrolShow } from './slurm-commands.ts';
 
@@ -81,8 +84,9 @@ export const exceededResources = async (
     // does not show whether the job's or the partition's QOS takes precedence, so use the larger
     // limit.
     if (ofQos.length > 0) return Math.max(...ofQos);
-    // Per-job limits are read only from the user's association, which already inherits or overrides
-    // the account's.
+    // GrpTRES, a limit on total usage, applies at both the account and the user level. The other
+    // limits are read only from the user's record, which already shows the effective value, whether
+    // inherited from the account or overridden.
     const binding = associations.filter(
       (line) => limit === 'GrpTRES' || fieldIn(line, 'UserName') !== undefined,
     );

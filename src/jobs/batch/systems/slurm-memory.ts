@@ -1,7 +1,8 @@
 /**
  * Builds the sbatch options that request memory. --exclusive grants all of a node's CPUs, but only
- * the site's default memory (sbatch(1)). --mem is both a minimum and a limit, so only --mem=0 gets
- * all the memory when nodes differ in size.
+ * the site's default memory (sbatch(1)). If nodes differ in size, no fixed --mem value can request
+ * all of their memory: it would rule out smaller nodes and cap the job on larger ones. Only the
+ * special value --mem=0 does so.
  */
 import type { AllocationRequest } from '../batch-system.ts';
 import {
@@ -115,7 +116,8 @@ export const memoryRequests = async (
   const wanted = Math.ceil(wantedMemoryBytes / MEGABYTE);
   if (needed === 0 && !isWholeNode(options)) return [];
   const groups = isMultiCluster(cluster) ? [] : await nodeGroups(cluster);
-  // RealMemory defaults to 1. A site that leaves it unconfigured rejects every memory request.
+  // Slurm reports 1 MB for a node whose RealMemory is not configured. If that is true of all nodes,
+  // any memory request would be rejected, so make none.
   if (groups.length > 0 && groups.every(({ megabytes }) => megabytes === 1)) return [];
   const named = (sbatchOptionValue(options, 'partition') ?? process.env['SBATCH_PARTITION'])?.split(
     ',',

@@ -50,7 +50,9 @@ const KNOWN: Readonly<Record<string, readonly [shortest: string, letter?: string
   wrap: ['wr'],
 };
 
-/** Matches grouped short options: a flag that takes no value, followed by more letters. */
+/**
+ * Matches grouped short options, such as -Hs: a flag that takes no value, followed by more letters.
+ */
 const GROUP = /^-([hHOQsvVW])([A-Za-z].*)$/s;
 
 export interface SbatchOption {

@@ -38,12 +38,15 @@ const ownFields = async (): Promise<(name: string) => string> => {
 const hasPreemptTime = (field: (name: string) => string): boolean =>
   /^[0-9]/.test(field('PreemptTime'));
 
-/** True once a preemption's grace time has started. False if the query fails. */
+/**
+ * Whether Slurm has chosen this job for preemption. The job may still run for the site's grace
+ * time. False if the query fails.
+ */
 const isPreempted = (): Promise<boolean> => ownFields().then(hasPreemptTime, onFailure(false));
 
 /**
- * Slurm shows every terminating job as COMPLETING, so other fields are needed to distinguish the
- * causes.
+ * Whether a person has cancelled this batch job. Slurm shows every terminating job as COMPLETING,
+ * so preemption, requeueing and the time limit must be ruled out using other fields.
  */
 export const isSlurmJobCancelled = async (): Promise<boolean> => {
   const field = await ownFields();
@@ -104,7 +107,10 @@ const askTimeLeftMs = (environment: Environment): number | null => {
   return 1000 * (((+days * 24 + +hours) * 60 + +minutes) * 60 + +seconds);
 };
 
-/** Slurm has set SLURM_JOB_END_TIME since 23.02. */
+/**
+ * Returns the time left in the enclosing batch job, or null if unknown. Slurm 23.02 and later set
+ * SLURM_JOB_END_TIME; with older versions, squeue is queried.
+ */
 export const slurmTimeLeftMs = (
   environment: Environment,
   { nowUnixMs }: JobClock,
@@ -127,10 +133,14 @@ export const memoryBytes = (environment: Environment): number | null => {
   return ofNode ?? (perCpu && perCpu * cpus);
 };
 
-/** A job is SIGNALING while its CONT is being delivered (job_signal in job_mgr.c). */
+/**
+ * The states of a job that is still running. Slurm briefly shows SIGNALING while it delivers CONT
+ * to the job (job_signal in job_mgr.c).
+ */
 const RUNNING_STATES = new Set(['RUNNING', 'SIGNALING']);
 /**
- * If squeue fails, a TERM is treated as an early warning when the job's remaining time is in this
+ * Slurm can send TERM as an advance warning of the time limit (sbatch --signal). If squeue cannot
+ * confirm that, a TERM is assumed to be such a warning when the job's remaining time is in this
  * range.
  */
 const WARNING_MS = { min: 30_000, max: 15 * 60_000 };

@@ -22,7 +22,10 @@ const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
 ];
 const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;
 
-/** The order of precedence in sbatch is --clusters, SLURM_CLUSTERS, SBATCH_CLUSTERS. */
+/**
+ * Returns the clusters that sbatch would submit to, or undefined for the local one. As in sbatch,
+ * --clusters overrides SLURM_CLUSTERS, which overrides SBATCH_CLUSTERS.
+ */
 export const chosenCluster = (options: readonly string[]): string | undefined => {
   const { SLURM_CLUSTERS: general, SBATCH_CLUSTERS: own } = process.env;
   // Slurm keeps the names of clusters in lower case.

@@ -114,8 +114,8 @@ export interface PendingSlurmJob {
 }
 
 /**
- * Checks all of the job's partitions against sinfo, because the reported reason applies to only one
- * of them.
+ * Whether the job can start in none of its partitions, according to the limits that sinfo shows. A
+ * job may list several partitions, but Slurm's pending reason describes only one of them.
  */
 const fitsNoPartition = async (
   { partitions, cluster, number }: PendingSlurmJob,
@@ -134,8 +134,8 @@ const fitsNoPartition = async (
 };
 
 /**
- * Whether the site enforces accounts. If it does not, some Slurm releases still show InvalidAccount
- * until the backfill scheduler starts the job.
+ * Whether the site requires jobs to have a valid account. If it does not, the reason InvalidAccount
+ * is harmless: some Slurm releases show it while the job waits, and then start the job anyway.
  */
 const checksAccounts = async ({ cluster }: PendingSlurmJob): Promise<boolean> => {
   const enforced = await settingOf('AccountingStorageEnforce', cluster).catch(

@@ -51,8 +51,8 @@ interface JobAddress {
 }
 
 /**
- * Version 1 submissions do not store a cluster, so it comes from their options or the user's
- * variables.
+ * Returns the clusters to which the batch jobs were submitted. The oldest stored format (version 1)
+ * has no field for this, so it is derived from the sbatch options or the user's variables.
  */
 const clusterOf = ({ schema, cluster, options }: BatchJobs): string | undefined =>
   schema === 'flockstep-submission-v1' ? chosenCluster(options) : cluster;
@@ -84,8 +84,9 @@ const submitCommand = (
   const firstStartOnly = isReplacement ? ['dependency', 'begin', 'hold'] : [];
   const kept = withoutOptions(jobs.options, 'clusters', ...firstStartOnly);
   const typed = sbatchOptionValue(kept, 'dependency');
-  // Slurm accepts only one dependency list, and it cannot be extended if it uses `?` (any of) or is
-  // a bare job id.
+  // sbatch accepts only one --dependency option, so the jobs in `after` must be appended to the
+  // user's value. That is impossible if the value uses `?` (any of) or is a bare job id, and
+  // `after` is then ignored.
   const mayAdd = typed === undefined || /^[a-z][^?]*$/i.test(typed);
   // A batch job can depend only on batch jobs in the same cluster.
   const [awaited] = mayAdd ? numbersByCluster(jobs, after) : [];
@@ -126,16 +127,18 @@ const UNANSWERED = new RegExp(
 );
 
 /**
- * "Unspecified error" normally means that a submit plugin rejected the job with slurm.ERROR. If it
- * was a connection error instead, the name of the failed function precedes it
- * (slurm_protocol_api.c).
+ * Matches "Unspecified error" when it stands for a connection error, after which the job may have
+ * been queued. Slurm then first prints the name of the function that failed (slurm_protocol_api.c).
+ * Without such a name, the message means that a submit plugin has rejected the job with
+ * slurm.ERROR.
  */
 const UNREADABLE = /\bslurm_(receive|unpack|send|msg)_[^]*Unspecified error/;
 
 /**
- * Whether it is certain that nothing was queued. sbatch fails either before sending the request, or
- * with "Batch job submission failed" and the cause (sbatch.c). Other failures may come from a
- * site's wrapper after sbatch has succeeded.
+ * Whether it is certain that nothing was queued. This requires the error to come from sbatch
+ * itself, and not to be a connection error. sbatch fails either before sending the request, or with
+ * "Batch job submission failed" and the cause (sbatch.c). An error in another format may come from
+ * a site's wrapper script, after sbatch has succeeded.
  */
 const isRefusal = ({ details }: FlockstepError): boolean => {
   const { status, stderr = '', lines = [] } = details;

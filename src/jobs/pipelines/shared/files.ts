@@ -132,7 +132,10 @@ export const digestOfShared = (root: string, files: readonly SharedFile[]): stri
  */
 const lastSeen = new WeakMap<SharedFile, BigIntStats>();
 
-/** If only the file's metadata has changed, updates its stamp and returns false. */
+/**
+ * Whether the file is missing or its content has changed. If only its metadata has changed, updates
+ * its stamp and returns false.
+ */
 const hasChanged = async (path: string, file: SharedFile): Promise<boolean> => {
   const cached = await statusAt(path);
   const isTouched = file.sha256 !== undefined && !isUnchanged(lastSeen.get(file) ?? cached, cached);

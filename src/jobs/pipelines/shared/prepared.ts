@@ -127,8 +127,8 @@ export class PreparedShared {
     ];
     let checks = 0;
     const check = async (): Promise<string | null> => {
-      // The second check runs just after the first command, so use it to detect programs that add
-      // files, such as an index.
+      // Warn if the command adds files, such as an index, to the `--with` directory. This is tested
+      // only once, in check 2: check 1 runs before any command, and check 2 after the first one.
       const added = (checks += 1) === 2 ? await firstAdded(path, files) : null;
       if (added !== null)
         this.run.warn(

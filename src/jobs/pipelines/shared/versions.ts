@@ -35,8 +35,9 @@ import { WITH_TAG_DIGITS } from '../../../base/records/items/item.ts';
 type Version = NonNullable<SharedLink['version']>;
 
 /**
- * `end` records the state in which the `--with` jobs were read. An incomplete job has no version,
- * in which case no item runs.
+ * The versions of all `--with` inputs. For those that are jobs, `end` records how far each was read
+ * and any problems found. A job with failed or unfinished items has no version, in which case no
+ * item of this step runs.
  */
 export interface SharedVersions extends Pick<StepRecord, 'end'> {
   readonly with?: readonly Pick<SharedLink, 'name' | 'version'>[];
@@ -74,12 +75,13 @@ export const withTag = (input: FoundInput, tag: string, job: EnteredJob | null):
 };
 
 /**
- * Wraps the job's lookup of known input files, so that an unchanged file counts as finished only if
- * its key has the current tag.
+ * Wraps the lookup that lets an input scan recognize an unchanged file without reading it, so that
+ * the file counts as finished only if its key has the current tag.
  *
- * A tagged key does not show whether the file was too large to hash, so the lookup returns nothing
- * for such files and they are identified from scratch. The exception is a lookup without an inode
- * number, which searches for the original of a copied file.
+ * Files that are too large to hash are identified by a different method, and a tagged key does not
+ * show which method was used. The lookup therefore returns nothing for such files, and the scan
+ * identifies them again. The exception is a lookup without an inode number, which the scan uses to
+ * find the original of a copied file.
  */
 export const jobWithTag = (job: EnteredJob, tagNow: () => string | null): EnteredJob => ({
   ...job,

@@ -1,7 +1,7 @@
 /**
- * Implements `verify --contents` for an exploration's inputs and reports. Each exists both in the
- * content store and in a directory such as corpus/ or crashes/, so either copy can be restored from
- * the other.
+ * Implements `verify --contents` for an exploration's inputs and reports. Each exists twice: in
+ * files/, under its digest, and in a directory such as corpus/ or crashes/. Either copy can
+ * therefore be restored from the other.
  */
 import type { RealDirectory } from '../../../host/fs/directory.ts';
 import type { InspectionFinding } from '../../../base/records/inspection.ts';

@@ -1,6 +1,7 @@
 /**
- * Reads the statistics of the AFL++ instances in a hybrid campaign. A custom `--afl-sync` directory
- * is not recorded anywhere, so only instances in the output directory are found.
+ * Reads the statistics of the AFL++ instances that run alongside an exploration. A custom
+ * `--afl-sync` directory is not recorded anywhere, so only instances in the output directory are
+ * found.
  */
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -8,7 +9,10 @@ import type { Status } from '../../../base/records/generated/status.ts';
 import { outputLayout } from '../../../base/records/output-layout.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
-/** `afl-fuzz` rewrites its statistics once a minute. */
+/**
+ * An instance counts as active if its statistics are at most this old. `afl-fuzz` rewrites them
+ * once a minute.
+ */
 const ACTIVE_SECONDS = 120;
 const READ_AGAIN_MS = 10_000;
 

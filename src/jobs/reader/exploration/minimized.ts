@@ -26,7 +26,7 @@ export const minimizedPath = (output: string, { id }: Bug, build: CoverageBuild 
 
 /**
  * The path of the bug's smallest input: its copy in crashes/ or hangs/ or, if that is missing, the
- * file in the content store.
+ * one in files/.
  */
 export const keptPathOf = (output: string, { smallest }: Bug): string => {
   const copy = join(output, smallest.path);
@@ -41,7 +41,8 @@ export const reproducerOf = (output: string, bug: Bug, build: CoverageBuild | nu
   const input = minimizedPath(output, bug, build);
   const status = unlessFailing(() => lstatSync(input));
   if (status === null) return kept;
-  // If a newer build has fixed some of the bug's inputs, it may have fixed the minimized input too.
+  // Distrust the minimized input if the bug is still open but some of its inputs have stopped
+  // failing since minimization. The build that fixed those may have fixed the minimized input too.
   const isDoubtful =
     bug.fixedAt === null && bug.inputs.some(({ fixedAt }) => (fixedAt ?? 0) > status.mtimeMs);
   const isBetter = status.isFile() && status.size < bytes && !isDoubtful;

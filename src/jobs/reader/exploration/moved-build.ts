@@ -1,4 +1,7 @@
-/** Finds the build of an exploration after it was moved together with the output directory. */
+/**
+ * Finds an exploration's coverage build after the user has moved it together with the output
+ * directory, which invalidates the absolute paths that the job recorded.
+ */
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import type { CoverageBuild } from '../../../base/records/exploration/options.ts';

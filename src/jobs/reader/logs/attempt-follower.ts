@@ -46,7 +46,10 @@ interface Attempt {
   started?: { readonly record: Extract<LogRecord, { kind: 'start' }>; readonly tail: LogTail };
   /** When the ledger first showed that the attempt was over. */
   overAtMs?: number;
-  /** The follower has stopped waiting for an 'overdue' attempt, and shows the later ones. */
+  /**
+   * 'open' while the follower waits for the attempt's end record, and 'ended' once it has read it.
+   * 'overdue' means that it has given up waiting and moved on to later attempts.
+   */
   stage: 'open' | 'overdue' | 'ended';
   isShown?: true;
 }
@@ -84,7 +87,10 @@ export class AttemptFollower {
     }
   }
 
-  /** Yields the new entries. `moment` must have been captured before this call. */
+  /**
+   * Yields the new log entries. `moment` is the item's state in the ledger, which the caller must
+   * have read before this call.
+   */
   *read(moment: ItemObservation): Iterable<FollowedEntry> {
     this.search(moment);
     const attempts = [...this.attempts.values()].sort((a, b) => a.token - b.token);
@@ -119,8 +125,8 @@ export class AttemptFollower {
 
   /**
    * Finds the start records of new attempts. Normally only the log of the attempt's master is
-   * searched. All logs are searched if that master is unknown, which can happen after a ledger
-   * snapshot or a cancellation.
+   * searched. All logs are searched if the follower never saw which master claimed the attempt,
+   * which can happen if it loaded the ledger from a snapshot or the item was cancelled.
    */
   private search({ state, alive }: ItemObservation): void {
     const isFirst = this.grants === null;

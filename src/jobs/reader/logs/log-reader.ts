@@ -1,5 +1,7 @@
 /**
- * Reads the logs of all of a job's masters, and finds the executions of an item's command.
+ * Reads the logs of all of a job's masters, and finds the executions of an item's command. Each
+ * master's log has one JSON record per line. An execution consists of a start record, output
+ * records and an end record, interleaved with those of other executions.
  *
  * Guarantee: every complete record is found, even between damaged lines. A damaged line is reported
  * with its file and line number. A last line without a newline is ignored, because it is still
@@ -157,8 +159,9 @@ export function* extractLatest(
 }
 
 /**
- * Reads a log's index. If the index is unreadable, the whole log is reported as one gap (an
- * unindexed range).
+ * Reads a log's index, a separate file that lists the byte ranges of each item's records. Ranges
+ * that it does not cover are returned as `gaps`, which the caller must search. If the index is
+ * unreadable, the whole log is one gap.
  */
 export const readIndex = (
   logPath: string,
@@ -210,7 +213,10 @@ export class IndexedLogs {
     return this.last.indexes;
   }
 
-  /** False if all logs are too small for an index, or if a larger one has none. */
+  /**
+   * Whether the indexes make a search cheap: at least one log has an index, and all logs without
+   * one are small.
+   */
   private areIndexed(indexes: ReadonlyMap<string, ParsedIndex>): boolean {
     const without = [...indexes].filter(([, { gaps }]) => gaps.at(-1)?.from === 0);
     return (

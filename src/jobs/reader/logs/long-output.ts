@@ -1,7 +1,7 @@
 /**
- * Reads long output, for which the log stores only offsets. While the command runs, the stream is
- * in the attempt's staging directory. Afterwards it is in `files/` or, if the attempt has no result
- * record, next to the log.
+ * Reads command output that is too long to be stored in the log. The log then holds only references
+ * (byte ranges) to a separate file. While the command runs, that file is in the attempt's staging
+ * directory. Afterwards it is in `files/` or, if the attempt has no result record, next to the log.
  */
 import { join } from 'node:path';
 import { hashFile } from '../../../host/fs/content.ts';

@@ -1,6 +1,7 @@
 /**
- * Resolves the item argument of `logs` from the log indexes, where possible. The ledger is
- * authoritative but slow to read: it holds most results, so it is about as large as the logs.
+ * Resolves the item argument of `logs`, where possible, from the log indexes, which list the items
+ * that each master has started. This avoids reading the ledger, which is authoritative but can be
+ * as large as the logs.
  */
 import { isExpectedFailure } from '../../../base/errors/expected-failures.ts';
 import { layout } from '../../../base/records/layout.ts';

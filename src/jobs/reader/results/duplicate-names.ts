@@ -1,8 +1,10 @@
 /**
  * Computes the properties of result rows that depend on other rows ("marks"): that an input file
- * has a newer version, or that different files share a name. A file's origin is the name of its
- * input directory followed by its path within that directory. Only rows with the same name or
- * origin are compared, and hashes are used to find them.
+ * has a newer version, or that different files share a name. Files are distinguished by their
+ * origin, which is the name of the input directory followed by the path within it.
+ *
+ * To save memory, only hashes of the names and origins are collected at first. Rows are compared in
+ * full only if one of their hashes occurs more than once.
  */
 import { keyOfName, type Publications } from '../../../runner/ledger/selection/published-names.ts';
 import { numberIn, valuesOf } from '../../../base/records/items/values.ts';
@@ -31,7 +33,10 @@ export interface Awaiting {
   readonly successor: string;
 }
 
-/** Items made from values have unique names, unless they come from another job. */
+/**
+ * Whether another item could have the same name as this one. Input files can, whereas items made
+ * from lines, table rows or `:::` values have unique names unless they come from an upstream job.
+ */
 export const mayShareName = ({ name, origin, parameters }: ItemResult): boolean =>
   name !== null && (origin !== null || valuesOf(parameters).length === 0);
 
@@ -79,9 +84,9 @@ const namedFileOf = ({ row, selection, watchedNs }: RowEntry): NamedFile => ({
 });
 
 /**
- * The most recently selected version of a file supersedes the others. A version from before its
- * input directory was moved is exempt, because the apparently moved directory may really be a
- * different set of inputs.
+ * Returns the superseded versions. The most recently selected version of a file supersedes the
+ * others, unless its input directory changed location in between. What looks like a moved directory
+ * may really be a different set of inputs with the same file names.
  */
 const supersededAmong = (versions: readonly NamedFile[], roots: Sources['roots']): NamedFile[] => {
   const moved = roots.filter(({ moves }) => moves.length > 0);
@@ -117,8 +122,9 @@ const rewrittenAmong = (files: readonly NamedFile[], republished: Publications):
 };
 
 /**
- * Finds the superseded results whose successor has not started. Only the last version that started
- * qualifies, because it may have overwritten the output of earlier ones.
+ * Finds the superseded results that can still be shown because the command has not started on the
+ * input's new version. Among several old versions, only the last on which the command started
+ * qualifies, because that attempt may have overwritten the output of earlier ones.
  */
 const awaitingAmong = (
   versions: readonly NamedFile[],

@@ -2,14 +2,16 @@
 import type { ItemResult, ResultField } from './item-result.ts';
 
 /**
- * A string or a number. Programs also print NaN, -Infinity, nan, +Inf and the like. The closing
- * quote is optional, so that an unterminated string is scanned only once.
+ * Matches a JSON string or number, including the NaN, -Infinity, nan and +Inf that programs often
+ * print. A string's closing quote is optional, so that an unterminated string is consumed in one
+ * match instead of being rescanned from every escaped quote.
  */
 const SCALAR =
   /"[^"\\]*(?:\\.[^"\\]*)*"?|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][-+]?\d+)?|[-+]?(?:nan|inf(?:inity)?)/gi;
 /**
- * A nested object with a longer path is not flattened, because each of its fields would repeat the
- * path.
+ * Nested objects are flattened into fields with dotted names, such as "a.b". An object whose own
+ * name reaches this length is kept as one JSON field instead, because each of its fields would
+ * repeat that name.
  */
 const PREFIX_CHARACTERS_MAX = 200;
 

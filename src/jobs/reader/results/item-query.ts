@@ -53,8 +53,8 @@ const withoutSlash = (path: string): string => path.replace(/(?<=[^/])\/+$/, '')
 const MATCHERS: readonly Matcher[] = [
   (query, _item, { name }) => name === query,
   (query, _item, { origin }) => origin === query,
-  // Exclude the empty query, because items have empty keys while their job is still in the batch
-  // queue.
+  // Match the full key or content digest. The items of a job that is still in the batch queue have
+  // '' as their key, so an empty query must be excluded or it would match them all.
   (query, item, { content }) => query !== '' && (item === query || content === query),
   (query, _item, { parameters = [] }) =>
     parameters.some(

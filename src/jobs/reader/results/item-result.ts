@@ -36,8 +36,9 @@ export interface ItemResult extends MeasuredUsage {
    */
   readonly origin: string | null;
   /**
-   * Whether the last run with input options included the item. It is also true if the coordination
-   * directory is gone.
+   * Whether the last run with input options included the item. If the coordination directory was
+   * removed without `gc --retire`, this is unknown, and every item that is not superseded counts as
+   * current.
    */
   readonly current: boolean;
   /** Whether the job has a newer version of this input file. The new version is a separate item. */

@@ -65,8 +65,9 @@ export interface ListOptions extends ResultsDirs, Omit<ResultsOptions, keyof Res
   /** Called for each transaction after the newest snapshots. */
   readonly onTransaction?: (transaction: Transaction) => void;
   /**
-   * Bypasses the cached listing. It includes every last line, so it is unsuitable if the caller
-   * relies on `lastLines: false` leaving those of long outputs empty.
+   * Bypasses the cached listing. With `lastLines: false`, a fresh listing leaves the `lastLine` of
+   * long outputs empty, whereas a cached one always has it. Set this if the rows must be the same
+   * with or without a cache.
    */
   readonly ignoresStored?: boolean;
   /** The caller will need the job's `ledger`, so the shards that are read stay in memory for it. */
@@ -105,8 +106,8 @@ const hasBegun = ({ attempts, interruptions, losses }: ItemState): boolean =>
   attempts > 0 || (interruptions ?? losses) !== undefined;
 
 /**
- * The base names of the rows' input files. Any other item that shares a name with these rows has
- * one of them.
+ * Returns the base names of the rows' input files. They are used to search the ledger for other
+ * versions of those files, and for other files with the same name.
  */
 const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
   const names = new Set<string>();
@@ -261,7 +262,8 @@ class Reading {
   }
 
   #add({ shard, items }: ShardState, row: ItemResult, state: ItemState, watchedNs?: string): void {
-    // Ties are broken by ledger order: by shard, and within a shard with the done items last.
+    // `rank` orders rows that have the same input position and name. It follows the ledger's order:
+    // by shard, and within a shard with the done items last.
     const within =
       state.phase === 'done' ? 2 ** 32 + items.done.find(row.item) : this.builder.count;
     this.builder.add({
@@ -273,7 +275,10 @@ class Reading {
   }
 }
 
-/** Reads the failed items, and any done items that may share a name with them. */
+/**
+ * Reads the failed items. Also reads any done items that may share a name with them, because a
+ * newer version of the same input supersedes a failure.
+ */
 const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
   const failed = await new Reading(job, options).addEnded([]);
   if (!failed.builder.mayShareName) return failed;

@@ -1,5 +1,7 @@
 /**
- * A job's result rows, in input order. They are stored compactly, and can be iterated repeatedly.
+ * A listing: a job's result rows, in input order. They are stored compactly, and can be iterated
+ * repeatedly. A row is "superseded" if the job also has an item for a newer version of the same
+ * input file.
  */
 import { withProgress } from '../../../base/async/reading-progress.ts';
 import type { Sources } from '../../../base/records/record-kinds.ts';
@@ -142,7 +144,8 @@ export class ListingBuilder {
     const { awaiting, ...marks } = this.#duplicateNames.marks(mergeRuns(runs), roots, republished);
     this.hasAwaiting = awaiting.length > 0;
     const superseded = new Set(marks.superseded);
-    // A superseded result whose successor has not started is listed in the successor's place.
+    // If an input has changed but the command has not started on the new version yet, show the old
+    // version's result, as outdated, and hide the new version's row.
     for (const { item, successor } of listsRetained ? awaiting : []) {
       superseded.delete(item);
       superseded.add(successor);
@@ -160,7 +163,10 @@ export class ListingBuilder {
   }
 }
 
-/** `areMarked` means that the rows' `superseded` flags are already set. */
+/**
+ * Builds a listing from existing rows. Set `areMarked` if their `superseded` flags are already
+ * correct and must not be recomputed.
+ */
 export const listingOf = (
   rows: Iterable<ItemResult>,
   { fields = false, areMarked }: { readonly fields?: boolean; readonly areMarked: boolean },

@@ -4,9 +4,10 @@ import type { ItemResult } from './item-result.ts';
 import { mergeRuns, RowSorter } from './sorted-rows.ts';
 
 /**
- * Rows without a position keep their place. The others are reordered among themselves, and their
- * `parameters` are replaced by a single item number, {#}, which holds the position. Iterates `rows`
- * twice.
+ * Yields the rows in the order of `positions`. A row that is not current or not in `positions`
+ * stays where it is, and the others are sorted into the remaining places. The sorter orders by item
+ * number, {#}, so each sorted row's `parameters` are replaced by that single value, set to its
+ * position. Iterates `rows` twice.
  */
 export function* inPresentOrder(
   rows: Iterable<ItemResult>,

@@ -69,9 +69,9 @@ const readOutput = async (options: ListOptions): Promise<ResultListing> => {
     builder.add({ row, rank: builder.count, selection: wasCurrent ? 1 : 0, watchedNs: null });
   }
   const { parts } = builder.finish(options.fields ?? false);
-  // `builder.finish` infers superseded results from equal names, which may really belong to
-  // different sets of inputs. Discard its guesses for the retired job, whose summary lists the
-  // superseded results exactly.
+  // `builder.finish` guesses that a result is superseded (its input has a newer version) if a later
+  // result has the same name, although the two may come from different sets of inputs. Discard
+  // these guesses for the retired job, whose summary lists the superseded results exactly.
   const isUnnoted = (item: string): boolean => latest.get(item)?.epoch !== retired?.epoch;
   const marks = { ...parts.marks, superseded: parts.marks.superseded.filter(isUnnoted) };
   const gap =

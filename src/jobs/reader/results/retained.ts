@@ -29,7 +29,10 @@ export const AWAITS_NEW_CONTENT = {
 const RETAINED_STATES = [AWAITS_RERUN, RERUN_FAILED, AWAITS_NEW_CONTENT];
 export type RetainedState = (typeof RETAINED_STATES)[number];
 
-/** Decodes a row's public `stateReason`. Each of the states above must have a distinct text. */
+/**
+ * Returns the state above that the row has, if any. It is recognized by the text of `stateReason`,
+ * so these texts must be distinct.
+ */
 export const retainedStateOf = (row: ItemResult): RetainedState | undefined =>
   RETAINED_STATES.find(({ stateReason }) => stateReason === row.stateReason);
 

@@ -40,8 +40,9 @@ const hasOutgrownHosts = (state: ItemState | undefined): boolean =>
   (state.cancelled ?? state.losses ?? state.unseenBy) === undefined;
 
 /**
- * Why a done item's command was terminated or never ran, or ''. A memory kill without `memoryBytes`
- * occurs only in explorations, which use --memory-limit.
+ * Returns the `reason` of a done item that was stopped at a limit or marked as done by --touch, and
+ * otherwise ''. If the item was killed for its memory use but has no recorded `memoryBytes`, the
+ * job is an exploration, and the limit was --memory-limit.
  */
 const limitTextOf = ({ cause, resources = {} }: CompletionRecord['result']): string => {
   const { timeoutMs = 0, memoryBytes } = resources;
@@ -96,7 +97,10 @@ export const buildResultRow = (
 export const endedResult = ({ item, status, state, ending, isCurrent }: EndedItem): ItemResult =>
   buildResultRow(item, { status, state, ending, path: null, selection: isCurrent ? 0 : Infinity });
 
-/** Whether the record is an empty table line, written only to supersede the item's older lines. */
+/**
+ * Whether the record has no output or files. Such a record is appended to a table file only to
+ * supersede the item's older records there.
+ */
 const isEmpty = (record: Result | null): boolean =>
   record !== null &&
   record.stdout.bytes + record.files.length === 0 &&
@@ -142,8 +146,8 @@ export class ResultRows {
   }
 
   /**
-   * Builds the row of an item that may have just finished. Rereads the table files if the item is
-   * not in their cached index.
+   * Builds the row of an item that may have just finished. `records` caches the positions of the
+   * records in the table files, so those files are reread if the item is not in that cache.
    */
   of(ended: EndedItem): ItemResult {
     if (this.records.linesOf(ended, ended.status).length === 0) this.records.expireTables();
@@ -206,9 +210,10 @@ export class ResultRows {
   }
 
   /**
-   * Returns the last line. For a failure, it is read from the record if possible, because the
-   * ledger stores the error message instead. That may be an earlier line: the one before a
-   * backtrace or, in storage formats 1 and 2, one from the start of truncated output.
+   * Returns the last line of the item's output. For a failed item, it is read from the record if
+   * possible, because the ledger stores the error message, which is not always the last line. The
+   * message may be the line before a backtrace or, in storage formats 1 and 2, come from the start
+   * of truncated output.
    */
   #lastLineOf(ended: EndedItem, { table, read }: Source): string {
     const noted = ended.ending?.last;

@@ -1,10 +1,10 @@
 /**
  * Sorts result rows by input position, using about 70 bytes of memory per row.
  *
- * This is a merge sort: rows with the same status are collected into sorted runs, each stored as
- * compressed blocks. Reading merges the runs of the requested statuses, decoding one block per run
- * at a time. Most values repeat from row to row, so a row stores only those that differ from its
- * run's template.
+ * This is a merge sort: rows with the same status are collected into sorted batches ("runs"), each
+ * stored as compressed blocks. Reading merges the runs of the requested statuses, decoding one
+ * block per run at a time. Most values repeat from row to row, so each run stores one full row as a
+ * template, and each row stores only the values that differ from it.
  */
 import { constants, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { numberIn } from '../../../base/records/items/values.ts';
@@ -20,8 +20,8 @@ export interface RowEntry {
   /** Orders rows of equal position and name. */
   readonly rank: number;
   /**
-   * The last selection that included the item. Null if the row's `superseded` flag is already
-   * final.
+   * The number of the last selection that included the item, which duplicate-names.ts uses to find
+   * the newest version of an input. Null if the row's `superseded` flag must not be recomputed.
    */
   readonly selection: number | null;
   readonly watchedNs: string | null;
@@ -45,7 +45,10 @@ const ROW_KEYS = Object.keys(
   buildResultRow('', { status: 'waiting', path: null }),
 ) as readonly (keyof ItemResult)[];
 const PLAIN_KEYS = ROW_KEYS.filter((key) => key !== 'content' && key !== 'parameters');
-/** Identifies the encoding of rows, so that a stored listing with another one is not used. */
+/**
+ * Identifies the encoding of rows, so that rows cached on disk (stored-listing.ts) are ignored if
+ * they were encoded differently.
+ */
 export const ENCODING = ['differences', ...PLAIN_KEYS];
 
 type Encoded = [

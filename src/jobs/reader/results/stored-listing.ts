@@ -105,16 +105,17 @@ const basisOf = (
   );
 
 /**
- * Whether the ledger still contains these transactions. This also detects a ledger restored from a
- * backup, in which the same attempts may have had different outcomes.
+ * Whether the ledger still contains the transactions named in the cache's header. This detects a
+ * ledger that was restored from a backup and then run again, in which the same attempts may have
+ * had different outcomes.
  */
 const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number, last }, shard) => {
     const subdirectory = layout.segment(view.epoch, shard, segment);
     if (directory.listFresh(subdirectory) === null) return false;
-    // The transaction precedes this segment (a subdirectory of the shard's log), so its file is not
-    // here. Segment names are random, so the segment's existence already shows that this is the
-    // same log.
+    // A shard's log is divided into subdirectories called segments. If this segment was still empty
+    // when the cache was written, the transaction's file is not in it and cannot be compared.
+    // Segment names are random, so the segment's existence already shows that this is the same log.
     if (number < segmentStart(segment)) return true;
     const bytes = directory.readFresh(`${subdirectory}/${number}.json`, TRANSACTION_BYTES_MAX);
     return bytes !== null && sealedDigest(bytes) === last;

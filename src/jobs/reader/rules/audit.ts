@@ -1,6 +1,7 @@
 /**
  * The invariants that `verify` checks among a job's records: the chain of views, the log of each
- * shard, and the published results against the ledger.
+ * shard, and the published results against the ledger. A shard's log consists of numbered
+ * transactions. Compaction saves the shard's state as a snapshot, and removes old transactions.
  *
  * Guarantee: each violation is reported once, with the path of its record.
  *

@@ -33,8 +33,8 @@ const stateOf = (member: ObservedMember): GroupMemberStatus['state'] => {
 };
 
 /**
- * Returns the member IDs by rank. Prefers the programs' own numbering, because a communicator keeps
- * its ranks after members leave.
+ * Returns the member IDs by rank. Prefers the ranks that the programs have published to those of
+ * the latest view, because a program may keep using its old numbering after members leave.
  */
 const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
   const current = observed.map(({ incarnation }) => incarnation);
@@ -44,8 +44,9 @@ const ranksOf = (observed: readonly ObservedMember[]): readonly string[] => {
 };
 
 /**
- * The members that a collective or `recover` is waiting for. A silent member is included even if it
- * has made the call, because it may be the root master, which must complete the operation.
+ * Returns the members that a collective or `recover` is waiting for: those that have not called it
+ * yet, and those without a heartbeat. The latter count even if they have called it, because one may
+ * be the root master, which must complete the operation.
  */
 const missingFrom = (
   observed: readonly ObservedMember[],
@@ -56,8 +57,8 @@ const missingFrom = (
     .map(({ incarnation }) => incarnation);
 
 /**
- * The holder of each lock. The states are not a consistent snapshot, so if several members report a
- * lock, the highest token wins.
+ * The holder of each lock. The states were published at different times, so several members may
+ * report the same lock. The one with the highest token acquired it last.
  */
 const holdersOf = (observed: readonly ObservedMember[]): Map<string, string> => {
   const holdings = observed

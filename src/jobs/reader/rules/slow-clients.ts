@@ -27,9 +27,10 @@ export interface SlowClients {
 }
 
 /**
- * A client is slow if its delay reaches this many polling intervals. Up to three are normal: one on
- * the client and two on the root master. A renewal times out at a delay of about eleven, because by
- * default its deadline is 100 intervals and it needs nine message exchanges.
+ * A client is slow if its delay reaches this many polling intervals. Polling alone accounts for up
+ * to three: one on the client and two on the root master. This leaves room to warn before renewals
+ * time out, which happens at a delay of about eleven intervals: by default, a renewal must complete
+ * nine message exchanges within 100 intervals.
  */
 const SLOW_SLEEPS = 4;
 const SLOW_MS_MIN = 250;

@@ -135,7 +135,8 @@ export interface JobDiagnosis {
   readonly isWatching: boolean;
   readonly isPaused?: boolean;
   /**
-   * According to its register, the root master had neither listed all inputs nor exited normally.
+   * The job may have more items than are counted, for example because the root master died while
+   * listing the inputs.
    */
   readonly isCutShort: boolean;
   readonly memberTtlMs: number | null;
@@ -143,7 +144,7 @@ export interface JobDiagnosis {
   readonly recent: { readonly ended: number; readonly ms: number } | null;
   /** Running commands, longest first. */
   readonly running: readonly RunningItem[];
-  /** An example from `items.delayed`: the first delayed item in one shard. */
+  /** One of the items that are waiting for their retry delay to pass, as an example. */
   readonly delayed?: DelayedItem | undefined;
   /** Median duration of recent commands; null if none has ended. */
   readonly usualMs: number | null;
@@ -270,7 +271,7 @@ const RECENT_MS = 60_000;
 const NOTE_VALID_MS = { 'late-call': 12_000, 'lock-held': 5_000 };
 /**
  * The minimum period for computing a rate. A shorter one could reflect a burst, such as results
- * released after a proof.
+ * that were held back during a lock proof and then published together.
  */
 const RATE_MS_MIN = 5_000;
 const SLOW_READ_MS = 50;
@@ -341,8 +342,9 @@ export const isFatal = (code: string): boolean =>
 const PROOF_CODES: ReadonlySet<string> = new Set(['E_CONTROL', 'E_LOCK', 'E_NOT_QUALIFIED']);
 
 /**
- * Whether a run has failed even though no item is unfinished. A group's programs may have no items,
- * or work besides their items, so only the abort record shows their failure.
+ * Whether the error that aborted a run means that the job has failed, even if no item is
+ * unfinished. This applies to fatal errors and failed lock proofs. It also applies to any abort of
+ * a job without items, such as a group whose programs only communicate.
  */
 export const hasRunFailed = (
   abort: { readonly code: string } | null,
@@ -508,7 +510,8 @@ const causesWhileRunning = ({ readMs }: WhyFacts, job: JobDiagnosis): WhyCause[]
     // Masters that are silent for no known reason come after the slow file operations, which may
     // explain the silence.
     ...silent.filter((cause) => !isSure(cause)),
-    // A slow client explains a slow proof. Otherwise it does not hold up the job, and comes later.
+    // If the proof is slow, list slow clients before it, as the likely cause. Otherwise they do not
+    // hold up the job, and are listed after the main causes.
     ...(slow.length > 0 ? [...slowClients(job), ...slow] : []),
     ...failingHosts(job),
     ...stops(job),

@@ -1,6 +1,6 @@
 /**
- * Re-evaluates a job's last command against the current files, without joining the job. Paths are
- * resolved from the directory in which the job ran.
+ * Checks whether the programs that a job's last command runs have changed since, without joining
+ * the job. Paths are resolved from the directory in which the job ran.
  *
  * Programs in PATH are assumed to be unchanged, because this host or shell may have different ones
  * than the job did. Shell functions are compared only if this shell exports them.
@@ -31,8 +31,9 @@ const programNow = async (program: Program, path: string, shell: Environment): P
   if (ofFunction !== null) return { name, sha256: ofFunction };
   const sha256 = program.sha256 === ABSENT_PROGRAM ? null : await sha256OfFile(path);
   if (sha256 === null || sha256 === program.sha256) return program;
-  // A word such as `test` may name both a program in PATH and a local file. If the program in PATH
-  // matches, it is unchanged, and the file is compared separately as an ordinary path.
+  // The local file differs from the recorded digest. However, a word such as `test` may name both a
+  // program in PATH and an unrelated local file. If the program in PATH has the recorded digest,
+  // report no change. The local file is compared separately, as an ordinary path.
   const inPath = name.includes('/') ? null : locateProgram(name, exactEnvironment()['PATH']).file;
   return inPath !== null && (await sha256OfFile(inPath)) === program.sha256
     ? program
@@ -55,8 +56,8 @@ export const revisionsNow = async (
   shell: Environment = exactEnvironment(),
 ): Promise<RevisionRequest[]> => {
   const recorded = await readAllRevisions(job.ports, job.view.epoch);
-  // A Python executor's results do not depend on the worker command, which changes when the project
-  // is moved or flockstep is upgraded.
+  // Ignore the command of a Python executor's job. It only starts flockstep's worker process, and
+  // changes whenever the project is moved or flockstep is upgraded, without affecting the results.
   const stored = isWorkerCommand(recorded.at(-1)?.command ?? '') ? [] : recorded;
   const last = stored.at(-1);
   const programs = await Promise.all(

@@ -55,9 +55,12 @@ export const visitCurrent = async (
 };
 
 /**
- * Finds the results outside the selection that a run would reuse for inputs with these keys.
- * Excludes results whose command appears to have written undeclared files outside {out}, because a
- * run on a later version of the input may have overwritten them.
+ * Finds old results that the next run would reuse, for example because an edited input has been
+ * reverted. Searches the done items outside the selection for those whose `keyOf` is in `keys`, and
+ * maps each such key to its item.
+ *
+ * A result is excluded if its command appears to have written undeclared files outside {out},
+ * because a run on a later version of the input may have overwritten them.
  */
 export const findReusable = async (
   job: JobReader,

@@ -124,8 +124,9 @@ export class EditedInputs {
     await visitCurrent(job, (current) => void missing.delete(storedVersion(current)));
     const reusable = await findReusable(job, missing, storedVersion);
     for (const [item, { name, version, hasValues }] of edits) {
-      // With `:::`, one version of a file has several results, so no single result can be
-      // identified for reuse.
+      // `returnsTo` is the old item whose result the next run will reuse because the file has
+      // reverted to that item's content. It is left unset if the files are combined with `:::`
+      // values, because one version of a file then has several results.
       const returnsTo = hasValues || !isNamed ? undefined : reusable.get(version);
       if (missing.has(version))
         changes.set(item, {
@@ -156,7 +157,9 @@ export class EditedInputs {
     if (small.kind !== 'too-large' || status === undefined) return null;
     const { bytes, modifiedNs, changedNs, inode } = status;
     if (isUnhashedContent(origin, recorded)) {
-      // Copying, for example with tar, may truncate the modification time to whole seconds.
+      // A very large file is identified by its size and modification time instead of its content.
+      // Copying, for example with tar, may truncate that time to whole seconds, which must not
+      // count as an edit.
       const isCopy =
         truncateToSeconds(modifiedNs) === modifiedNs &&
         hasStamp(current, { bytes, modifiedNs: String(modifiedNs) });

@@ -121,9 +121,9 @@ export interface EditedRows {
 }
 
 /**
- * Finds the items whose rows were edited or deleted. Without `--name`, an edit can look like a
- * deletion plus an addition. In that case, a missing row is treated as edited whenever there is any
- * new row.
+ * Finds the items whose rows were edited or deleted. Without `--name`, it may be impossible to
+ * distinguish an edited row from one deleted row and one added row. An item whose row is gone is
+ * then treated as edited if the file has any new row, and as deleted otherwise.
  */
 export const editedRows = async (job: JobReader, lists: EditedLists): Promise<EditedRows> => {
   const changes = new Map<string, InputChange>();

@@ -11,7 +11,10 @@ export interface Mismatch {
   readonly input: InputFacts;
   /** The input that takes the item's place, if one can be identified. */
   readonly successor: InputFacts | undefined;
-  /** The done item that the successor will reuse. */
+  /**
+   * The key of an older done item with the same input as `successor`, if any. The next run reuses
+   * its result.
+   */
   readonly returnsTo: string | undefined;
 }
 

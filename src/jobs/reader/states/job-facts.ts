@@ -28,16 +28,23 @@ import type { LostAttempts } from '../../../base/ports/store.ts';
 
 export interface ComparedJob {
   /**
-   * A reader whose in-memory ledger has the retained results restored, as the next run would
-   * restore them.
+   * A reader whose in-memory copy of the ledger shows the items with retained results as done
+   * again, so that those results can be checked like any others.
    */
   readonly job: JobReader;
   readonly facts: PlanFacts & { readonly inputs: Map<string, InputChange> };
-  /** The retained results that count as up to date unless the plan finds a change. */
+  /**
+   * The items whose pending rerun may no longer be needed, for example because the change that
+   * triggered it was reverted. Their retained results count as up to date unless the plan finds a
+   * change.
+   */
   readonly undone: ReadonlySet<string>;
   /** The lists and tables that were edited since the last run. */
   readonly lists: readonly string[];
-  /** Equal to `lists`, or empty if the changes to individual items fully describe the edits. */
+  /**
+   * The edited lists that need a warning of their own, for example because rows were added. Either
+   * equal to `lists`, or empty if the per-item changes in `facts` fully describe the edits.
+   */
   readonly otherLists: readonly string[];
   /** The number of inputs that the next run is known to add. */
   readonly unlisted: number;
@@ -58,8 +65,8 @@ const lossSearchOf = (
   return {
     epoch: job.view.epoch,
     revisions,
-    // Do not treat missing files as deleted, because this host may not see everything that the
-    // masters see.
+    // Disable the check for deleted files (`isGone`). A file that is missing on this host may still
+    // be visible to the masters.
     files: { ...new PathComparison(pathOf).port, isGone: undefined },
     store: output === null ? undefined : realStore(job.ports, output, { extendsIndex }),
     faultOfMade: seesDeclared

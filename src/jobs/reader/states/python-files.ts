@@ -209,8 +209,9 @@ export class PythonFiles {
   private readonly directories = new BoundedMap<Promise<PathState | null>>(COMPARISONS_REMEMBERED);
   private readonly lastSelection: number | undefined;
   /**
-   * The identities of the calls that have written each path. The key "<selection> <path>" holds the
-   * writers in one run, and "made <path>" holds the calls that created the directory.
+   * An index of the calls that have written each path, by call identity. It has two kinds of keys:
+   * "<selection> <path>" for the calls that wrote the path in the run with that selection number,
+   * and "made <path>" for the calls that created the directory.
    */
   private writers: Map<string, Set<string>> | undefined;
   /** The ended calls that have written files. */
@@ -219,7 +220,8 @@ export class PythonFiles {
   private readonly writtenInRun = new Set<string>();
 
   /**
-   * During a run, `states` reflect that run's selection, and `lastSelection` is the previous run's.
+   * `states` returns the ledger's shards. If a script is running, they already reflect its
+   * selection, so `lastSelection` supplies the number of the previous run's selection.
    */
   constructor(output: string, states: () => readonly ShardState[], lastSelection?: number) {
     this.lastSelection = lastSelection;
@@ -257,8 +259,8 @@ export class PythonFiles {
   }
 
   /**
-   * Call this for each call in the current run, because the ledger does not show it as selected
-   * until later.
+   * Records the paths that a call of the current run has written, so that `isShared` knows about
+   * them before the ledger lists the call as part of this run.
    */
   noteOutputs(fields: OutcomeFields): void {
     for (const file of outputsIn(fields)) this.writtenInRun.add(this.pathNow(file, fields));
@@ -379,9 +381,9 @@ export class PythonFiles {
     if (writers.get(`made ${path}`)?.has(identityIn(item)) === true) return true;
     const states = this.states();
     const shard = states[shardOf(item, states.length)];
-    // Count the writers separately for three runs: the one that last selected this call, the
-    // current one, and the previous one. A run with a single writer has replaced the output rather
-    // than shared it.
+    // A path is shared only if several calls wrote it in the same run. If each run had a single
+    // writer, the later call merely replaced the earlier one's output. Check three runs: the one
+    // that last selected this call, the current one, and the previous one.
     return [shard?.items.get(item)?.selection, shard?.selection, this.lastSelection].some(
       (selection) => (writers.get(`${selection} ${path}`)?.size ?? 0) > 1,
     );

@@ -42,8 +42,9 @@ const READS = 9;
 const LOGS_MAX = 64;
 const NOTES_KEPT = 200;
 /**
- * With more than 64 clients, the clients take turns in the lock proof, so a client's last measured
- * delay may be several proofs old.
+ * How many recent lock proofs to read for the delays that they measured. One is not enough: with
+ * more than 64 clients, the clients take turns, so a client's last measurement may be several
+ * proofs old.
  */
 const PROOFS_READ = 16;
 

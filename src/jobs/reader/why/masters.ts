@@ -52,9 +52,9 @@ export const isGoneHere = (member: View['members'][number]): boolean =>
 
 /**
  * Collects the overview, the registers and the state of the masters' processes on this host. The
- * process table reveals a dead master sooner than the overview does, but the pids may belong to
- * another container. If no local master appears to be running, this therefore waits for heartbeats,
- * which override the process table.
+ * process table reveals a dead master sooner than the overview does. However, a live master in
+ * another container with the same host name would also seem to have no process. If no local master
+ * appears to be running, this therefore waits for heartbeats, which override the process table.
  */
 export const watchMembers = async (job: JobReader): Promise<Watched> => {
   const { directory, clock } = job.ports;

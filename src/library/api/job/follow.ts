@@ -54,8 +54,9 @@ class ResultBuffer {
   }
 
   /**
-   * Retries the results that were not yet visible. `acceptsStaged` also accepts files in the
-   * staging area, where they remain until the next run if a master dies just after committing.
+   * Retries the results that were not yet visible. If `acceptsStaged` is true, a result is yielded
+   * even though its files are still in the attempt's temporary (staging) directory. If a master
+   * dies between committing a result and publishing it, the files stay there until the next run.
    */
   *retry(acceptsStaged: boolean): Generator<EndedResult> {
     for (const ended of this.unseen.values()) yield* this.#offer(ended, acceptsStaged);
@@ -63,8 +64,9 @@ class ResultBuffer {
 
   *#offer(ended: EndedItem, acceptsStaged: boolean): Generator<EndedResult> {
     const { item, token, isCurrent } = ended;
-    // When an item reverts to an earlier result, its token goes back too, and the higher tokens
-    // will be reused.
+    // A lower token means that the item has reverted to an earlier result. A later attempt may then
+    // reuse the token that was last yielded, so forget that token, or the new result would be
+    // mistaken for a duplicate.
     if (token < (this.#yielded.get(item) ?? 0)) this.#yielded.delete(item);
     if (this.#yielded.get(item) === token) return;
     const result = isCurrent ? this.#read(ended, acceptsStaged) : null;
@@ -155,9 +157,10 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
       isLast = over.aborted;
       let readAt: number | undefined;
       for await (const change of follower.changes()) {
-        // Reload the corrected values, which override the column values stored with an item,
-        // whenever more of the ledger has been read. A pipeline step stores corrections before it
-        // selects their items, so newly read changes may depend on newer corrections.
+        // A pipeline step reuses a result if only unused columns have changed, and stores the new
+        // ("corrected") column values outside the ledger. Reload them whenever more of the ledger
+        // has been read. They are written before their items are selected, so this finds all that
+        // apply to the changes just read.
         const position = follower.states().reduce((sum, { number }) => sum + number, 0);
         if (position !== readAt)
           buffer.corrected = await readCorrectedValues({ directory, epoch: follower.epoch ?? '' });
@@ -171,8 +174,11 @@ const resultsReader = ({ dir, output }: Dirs, { fields = false, signal }: Follow
 };
 
 /**
- * `requests` returns how many requests, such as `add`, the program has made. A request made inside
- * the loop may restart a finished job, so following continues if the count has changed.
+ * Yields results until the job ends or, if `options.wait` is false, only those that exist now.
+ *
+ * `requests` returns how many requests, such as `add`, the program has made so far. A request that
+ * the program makes while iterating over the results may restart a finished job, so following
+ * continues if that number has changed.
  */
 export async function* followResults(
   dirs: Dirs,

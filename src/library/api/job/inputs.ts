@@ -14,7 +14,10 @@ export const INPUT_OPTIONS = [...KINDS, 'include', 'exclude', 'retryFailed'] as 
 export interface GivenSources {
   readonly paths: readonly string[];
   readonly values: Exclude<ValuesSpec, { kind: 'combinations' }> | null;
-  /** The serialized `values` or `rows`, which stand in for standard input (the file '-'). */
+  /**
+   * The serialized `values` or `rows` option. The input readers receive these bytes as if they had
+   * come from standard input (the file name '-').
+   */
   readonly list: Buffer;
 }
 

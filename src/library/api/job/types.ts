@@ -61,8 +61,9 @@ export interface EndedResult extends ItemResult {
   /** How the item finished. */
   readonly status: 'done' | 'failed';
   /**
-   * The files of `{out}`. Items with identical files share a `path`, so do not change it. With `isLink`, the
-   * file was a symbolic link, and the content of `path` is its target.
+   * The files that the command left in `{out}`. Identical files are stored only once, so do not
+   * modify the file at `path`: other items may share it. If `isLink` is true, the command created a
+   * symbolic link, and the file at `path` contains the link's target as text.
    */
   readonly files: readonly {
     readonly name: string;
@@ -87,9 +88,9 @@ export interface Abortable {
 /** The options of `job.follow`. */
 export interface FollowOptions extends Abortable {
   /**
-   * If false, only the items that have finished so far are yielded. Results of an earlier run may be
-   * missing until all inputs are listed, which is when `status()` no longer has `incomplete`.
-   * Default: true.
+   * If false, yields only the items that have finished so far, instead of waiting for the job to
+   * end. While a run is still listing its inputs, results from earlier runs may be missing;
+   * `status()` reports `incomplete` during that time. Default: true.
    */
   readonly wait?: boolean;
   /** Includes `fields` in each result. Default: false. */

@@ -1,7 +1,7 @@
 /**
  * Stores a job's command line, so that commands such as `status` can show it. A run stores it in
  * the directory named after the job's ID (epoch). A queued job has no such directory yet, so
- * `submit` stores it with the submission, its own record of the request. The line is only
+ * `submit` stores it with the submission, the record of one `submit` command. The line is only
  * informational, so errors are ignored.
  */
 import { lastSubmissionNumber } from '../../../jobs/batch/submission.ts';
@@ -35,8 +35,9 @@ const PIPE = / (?:- |-$|\/dev\/(?:stdin|fd\/)|\/proc\/self\/fd\/)/;
 export const readsPipe = (line: string): boolean => PIPE.test(line);
 
 /**
- * Removes `--only`, so that the stored line finishes the whole job. `--rerun` and `--retry-failed`
- * are removed with it, because they would otherwise apply to all items.
+ * Removes `--only`, so that a user who repeats the stored command line runs the whole job.
+ * `--rerun` and `--retry-failed` are removed with it, because they would otherwise apply to all
+ * items.
  */
 const forAllItems = (parsed: Parsed): Parsed => {
   if (parsed.flags.only === undefined) return parsed;

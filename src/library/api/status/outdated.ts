@@ -50,9 +50,10 @@ const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
 };
 
 /**
- * Remarks for a finished job. They note if its input list came from a pipe and could not be
- * compared, or if its results are up to date but will reach downstream steps only after another
- * run.
+ * Extra sentences for `why` to print about a finished job, in two cases:
+ * - Its input list came from a pipe, so the list could not be checked for changes.
+ * - It already has results for its current inputs, but must run once more before downstream steps
+ *   can see them.
  */
 const remarksOn = (plan: JobPlan): string[] => {
   const { directory, view } = plan.job;

@@ -23,8 +23,9 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 
 /**
  * When searching for masters that are waiting to start, ignore any whose heartbeat file (register)
- * is older than this, because confirming that they are dead would be slow. The limit allows for NFS
- * clients, which may cache a file's modification time for 60 s.
+ * is older than this. Such a master is probably dead, and waiting to confirm that would slow down
+ * `status`. The limit cannot be shorter, because NFS clients may cache a file's modification time
+ * for 60 s.
  */
 const REGISTER_AGE_MS_MAX = 60_000;
 
@@ -58,8 +59,9 @@ export const openUnlessQueued = async (directory: RealDirectory): Promise<JobRea
 };
 
 /**
- * Jobs up to this size are always checked for lost results. `status` skips the check for a larger
- * job whose results depend on no files.
+ * `status` always checks an idle job of up to this many items for outdated and lost results. To
+ * stay fast, it checks a larger job only if it may be a pipeline step, or if a quick test shows
+ * that results may be outdated.
  */
 const ALWAYS_PLANNED_ITEMS_MAX = 100;
 

@@ -1,6 +1,9 @@
 /**
  * Implements `wait`: waits until a job has no live master and no batch job that could start one,
- * and determines its exit status. A submission is the stored record of one `submit`.
+ * and determines its exit status.
+ *
+ * A submission is the stored record of one `submit` command. It ends in two steps: it is first
+ * closed, and an end record with its outcome is then written.
  */
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 import { readStoredArguments } from '../../../jobs/batch/arguments.ts';
@@ -40,11 +43,17 @@ const RESUME_HINT = '`flockstep resume` requests new nodes';
 interface WaitOutcome {
   readonly exitCode: number;
   readonly error: FlockstepError | null;
-  /** True if the outcome cannot be changed by a master or `submit` that is just starting. */
+  /**
+   * True if the outcome can be reported at once. Otherwise, a master or `submit` that is just
+   * starting could still change it, so it must be confirmed by a later check.
+   */
   readonly isFinal: boolean;
   /** How long a non-final outcome must persist before it is accepted, if longer than CONFIRM_MS. */
   readonly confirmMs?: number;
-  /** The submission had `--only`, so the other items do not count. */
+  /**
+   * Set if the job was submitted with `--only`. Items that were not named then have no effect on
+   * the exit status.
+   */
   readonly isRestricted?: true;
   /**
    * Present if the job rejected an input, which counts as a failed item. The text completes a
@@ -95,8 +104,9 @@ const hasWorkAfter = async (
 ): Promise<boolean> => {
   if (state === 'done' || epoch === null) return false;
   if (batchJob !== '') return true;
-  // A `submit` with nothing to run starts no masters, so the status still reflects the previous
-  // run. Check the request log instead.
+  // No batch job ended this submission, so `submit` found nothing to run and started no masters.
+  // The status then still describes the previous run. Instead, check whether a request that changes
+  // items, such as `add`, was stored after the `submit`.
   const { lastOnItems } = (await readLogEnd(portsOf(directory), epoch)).state;
   return lastOnItems > (record.request ?? Infinity);
 };
@@ -156,8 +166,8 @@ const outcomeOfSubmission = async (
   if (stuck !== undefined)
     return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
   const { lastEnd } = allocations;
-  // The outcome is not final yet: the root master first closes the submission and then, unless it
-  // dies, records how it ended.
+  // All items are done, but the submission has no end record. The root master may be about to write
+  // one, or may have died first, so the outcome needs confirmation.
   if (isDone && (lastEnd !== undefined || submission.isClosed))
     return { ...outcomeOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
@@ -193,8 +203,9 @@ const determineOutcome = async (
   const outcome =
     submission === null ? outcomeOfJob(status) : await outcomeOfSubmission(submission, status);
   if (outcome === null) return null;
-  // A silent master may resume within its TTL, unless the batch system reports that its allocation
-  // has ended.
+  // If the only evidence that the job has ended is that its masters are silent, wait until they
+  // count as dead, because they may resume within the member TTL. This is unnecessary for an open
+  // submission, where the batch system has already reported that no batch job is running.
   const restsOnSilence =
     !outcome.isFinal && state?.phase === 'resumable' && (submission?.isClosed ?? true);
   if (restsOnSilence && job !== null && !areMastersOver(job)) return null;

@@ -42,8 +42,9 @@ import { inputFileOf } from '../../../base/records/items/values.ts';
 import { readSpec } from '../../options/parse.ts';
 
 /**
- * Rejects an `add` if the command uses {#} and the job has not listed all its own inputs. Added
- * items are numbered after the known ones, so inputs listed later would get the same numbers.
+ * Rejects an `add` if the command uses {#} and the job has not finished listing its original
+ * inputs. Added items are numbered after the inputs known so far, so their numbers would collide
+ * with those of inputs that are listed later.
  */
 const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
@@ -81,8 +82,9 @@ const targetOf = async (steerable: Steerable, stored: StoredLogs): Promise<Targe
 };
 
 /**
- * If the job combines each file with `:::` values, added items must have both. Otherwise, a value
- * would be substituted where the command expects a file, or vice versa.
+ * If the job runs each input file with each `:::` value, an added item must also consist of a file
+ * and values. Otherwise, a value would be substituted where the command expects a file, or vice
+ * versa.
  */
 const checkFilesWithValues = async (
   { directory }: Steerable,

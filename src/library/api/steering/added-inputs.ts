@@ -75,7 +75,10 @@ const checkColumns = (
     );
 };
 
-/** Drops the position, so that added items are queued after the job's existing items. */
+/**
+ * Drops the input's position in the list given to `add`. Without a position, an added item is
+ * queued after the job's existing items.
+ */
 const withoutPosition = ({ position: _, ...input }: FoundInput): FoundInput => input;
 
 export const findInputs = async (

@@ -47,7 +47,10 @@ const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
 
 const OF_DEAD_HOLDER = 'is cancelled; its master had died or stopped responding';
 
-/** Resolves to a superset of the result rows that match the queries. */
+/**
+ * Loads the result rows that may match the queries (the item names, numbers or IDs that the user
+ * gave). It may also return rows that do not match.
+ */
 type RowsFor = (queries: readonly string[]) => Promise<readonly ItemResult[]>;
 
 /** Returns the rows that match any query, in input order. */
@@ -150,8 +153,8 @@ const cancelInQueue = async (
     { items, names: [...names] },
     (await queued.job?.ledger())?.states[0]?.applied,
   );
-  // A master reads these requests only once, when it starts listing inputs. If one has started in
-  // the meantime, it may have missed this request.
+  // A master reads cancellations by name only once, when it starts listing inputs. If a master
+  // started while this request was being stored, it may have missed the request.
   const hasStarted = (await QueuedJob.open(steerable.directory)) === null;
   const confirmation = await confirm(steerable, record);
   const trouble = hasStarted ? MASTER_STARTED_MEANWHILE : confirmation.trouble;

@@ -114,15 +114,18 @@ const requestNodesOrThrow = async (
   const last = await steeredSubmission(directory);
   if (last === null) return null;
   if (last.hasMoved) return null;
-  // A live root master requests more nodes itself when there is a backlog.
+  // Set no minimum number of nodes while masters are running, because the root master itself
+  // requests more nodes when items are waiting.
   if (!last.isClosed && isLive) return updateBatchJobs(last, {});
   if (last.isClosed && !(await mayBeContinued(last))) return null;
-  // A later run has superseded this submission. Restore the nodes that a pause released, but add
-  // none, because they would run an outdated command.
+  // Another run, possibly with a different command, has worked on the job since this submission.
+  // Restore the nodes that a pause released, but request no others, because they would run the
+  // submission's old command.
   if (!last.isClosed && (await last.isOvertaken()))
     return onlyIfChanged(await updateBatchJobs(last, {}));
-  // Until the submission's first master starts, the ledger holds an earlier run's items, so its
-  // counts do not apply.
+  // The number of nodes to request depends on the number of unfinished items. Until this
+  // submission's first master starts, the ledger holds only an earlier run's items, so treat that
+  // number as unknown (Infinity).
   const isUnlisted =
     !last.isClosed && last.record.continues === undefined && last.foundedViews.length === 0;
   const atLeast = isUnlisted ? Infinity : await countOpenItems(directory);
@@ -131,15 +134,18 @@ const requestNodesOrThrow = async (
   return next && updateBatchJobs(next, { atLeast });
 };
 
-/** The request is already stored, so a failure here is reported as partial success. */
+/**
+ * Converts an error from updating the batch jobs into a partial success. The user's `pause`,
+ * `resume` or `add` is already stored, and still takes effect.
+ */
 const toPartialFailure = (error: unknown): NodeChange => {
   ignoreFailure(error);
   return failure(`the batch jobs are unchanged: ${messageOf(error)}`);
 };
 
 /**
- * Requests nodes after `resume` or `add`. Returns null if no submission is responsible for the
- * work.
+ * Requests nodes after `resume` or `add`. Returns null if there is nothing to request, for example
+ * because the job was not started with `submit`, or was stopped.
  */
 export const requestNodesForWork = (
   directory: RealDirectory,

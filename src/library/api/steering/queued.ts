@@ -46,9 +46,9 @@ export const findQueuedJob = async (directory: RealDirectory): Promise<QueuedCom
 };
 
 /**
- * Resolves to a function that corrects the counts that `add` reports. A queued job's items are not
- * in the ledger yet, so they would all be counted as new. `items` is null when retrying all failed
- * items.
+ * Resolves to a function that corrects the counts that `add` reports. The items of a queued job are
+ * not in the ledger yet, so adding one of them again would be reported as "added" rather than
+ * "already waiting". `items` is null when retrying all failed items.
  */
 export const prepareCountCorrection = async (
   directory: RealDirectory,

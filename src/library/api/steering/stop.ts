@@ -57,7 +57,11 @@ const stopLegacyMasters = (
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
   });
 
-/** The stop request is already stored, so a failure here is reported as partial success. */
+/**
+ * Cancels the queued batch jobs, and also the running ones if `endsRunning` is set. An error is
+ * returned in `trouble` rather than thrown, because the stop request is already stored and still
+ * takes effect.
+ */
 const endBatchJobs = async (
   submission: StoredSubmission | null,
   endsRunning: boolean,

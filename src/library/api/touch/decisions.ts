@@ -155,8 +155,9 @@ export class TouchDecisions {
     if (obstacle) return obstacle;
     const earlier = { result, record, isOfPredecessor: predecessor !== undefined };
     const taken = { reason: reasonsText(reasons), values, earlier };
-    // Unless the output was modified, keep its recorded metadata. A downstream step would interpret
-    // any difference as changed output.
+    // Unless the files at the `--makes` paths were modified, reuse the metadata that the earlier
+    // attempt recorded for them instead of reading it again. A downstream step would interpret any
+    // difference in that metadata as changed output.
     if (!hasReason(reasons, 'edited', 'other-version'))
       return { ...taken, action: 'accept', made: result.made };
     const made = await this.readDeclaredOutputs(values, false);
@@ -164,8 +165,10 @@ export class TouchDecisions {
   }
 
   /**
-   * Returns the reason why an item cannot inherit the result of an earlier version of its input, or
-   * null if it can. Only the checks that need the command's expanded placeholders are made here.
+   * When an input was edited, `--touch` can give the new item the result of the old version.
+   * Returns a decision to leave the item alone if that is unsafe, and null otherwise. Only the
+   * checks that need the command's expanded placeholders are made here; the rest are in
+   * runner/plan/plan.ts.
    */
   private whyNotInherited(
     state: ItemState,
@@ -183,9 +186,11 @@ export class TouchDecisions {
   }
 
   /**
-   * Reads the current state of the item's `--makes` paths, skipping those that all items share. A
-   * path inside `{out}` is skipped too, unless `needsAll` is set, in which case it counts as
-   * missing.
+   * Reads the current state of the item's `--makes` paths, skipping those that all items share.
+   * Returns a decision to leave the item alone if a path is missing.
+   *
+   * A path inside `{out}` exists only while a command runs. It counts as missing if `needsAll` is
+   * set, as it is for adopting output, and is skipped otherwise.
    */
   private async readDeclaredOutputs(
     values: ListedValues,

@@ -54,7 +54,8 @@ const adoptedAttempt = (lease: Lease): AttemptResult => ({
 });
 
 /**
- * Copies the accepted attempt without its recorded dependencies. If it ran on an earlier version of
+ * Copies the attempt whose result is being accepted. Drops its record of the programs and files
+ * that it depended on, because those are the outdated versions. If it ran on an earlier version of
  * the input, the input fields are replaced with those of the current item.
  */
 const acceptedAttempt = (
@@ -82,7 +83,8 @@ export const createTouchStore = (
         mark: (kind) => markDependencies(ports, epoch, kind),
       },
     );
-  // No command runs, so rely on earlier attempts to determine which paths are outputs.
+  // A path in the command is normally recognized as an output because the command creates it. No
+  // command runs here, so record a path as created if earlier attempts showed it to be an output.
   const classifyPath = ({ name, place, ...state }: ComparedPath): ComparedPath => ({
     name,
     ...(place !== undefined && { place }),

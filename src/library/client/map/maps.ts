@@ -24,7 +24,10 @@ export interface MapOptions {
    * Identifies anything else that the results depend on. Results of another version are not reused.
    */
   readonly version?: string | number;
-  /** Rejects the map on this member at once. Its running calls still store their results. */
+  /**
+   * Aborting this signal makes `map` reject at once on this member. Calls that are already running
+   * still store their results.
+   */
   readonly signal?: AbortSignal;
 }
 
@@ -154,7 +157,10 @@ export class Maps {
     }
   }
 
-  /** Takes the outcomes in order, so that every member rejects with the same failure. */
+  /**
+   * Collects the outcomes of the calls in index order rather than as they arrive. If several calls
+   * fail, every member therefore reports the same failure: the one with the lowest index.
+   */
   private async collect(map: OpenMap): Promise<Collected> {
     const results: unknown[] = [];
     const digests: string[] = [];

@@ -10,8 +10,8 @@ import { sizeText } from '../../../base/strings/words.ts';
 import type { StoredFailure } from '../../../base/records/items/failure-reasons.ts';
 
 /**
- * The limits of a run. Where an option lists several increasing limits, the last is used. 0 means
- * no limit, and null means that the limit comes from each item's columns.
+ * The limits of a run. If an option lists increasing limits for successive attempts, this holds the
+ * last one. 0 means no limit, and null means that the limit comes from each item's columns.
  */
 export interface CommandLimits {
   readonly acceptExit: AcceptedEnds;
@@ -48,13 +48,14 @@ const mismatchAtLimit = (
   current: CommandLimits,
 ): string | null => {
   const isDone = failure === undefined;
-  // Formats 1 to 4 did not record the limit, so use the command's duration as an upper bound.
+  // Job formats 1 to 4 did not record the timeout. The command was killed when it expired, so its
+  // duration is a close upper bound.
   const before = limitOf(result, name) ?? result.durationMs;
   const now = current[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
     return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
-  // Even if `--accept-exit` includes the limit, the item may have failed because of its `--makes`
-  // paths.
+  // The remaining question is whether `--accept-exit` now treats a kill at this limit differently.
+  // That is irrelevant if the item failed for another reason, such as a missing `--makes` path.
   if (accepts(current.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;
   return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
@@ -68,8 +69,9 @@ const mismatchOfDone = (
   if (exitStatus !== null && !accepts(current.acceptExit, exitStatus))
     return `--accept-exit no longer includes its exit status ${exitStatus}`;
   const { timeout, memory } = current;
-  // Report only limits that changed after the attempt. A successful command may slightly overrun
-  // its own timeout, or exceed its memory limit between two samples.
+  // A successful command may have slightly overrun its timeout, or exceeded its memory limit
+  // between two samples. That must not make it outdated, so report only limits that changed after
+  // the attempt.
   if (timeout && durationMs > timeout && timeout < (limitOf(result, 'timeout') ?? Infinity))
     return `it exceeded the time limit of ${formatCompactDuration(timeout)}`;
   if (memory && (usage?.peakMemoryBytes ?? 0) > memory && startedAt < sinceMs)

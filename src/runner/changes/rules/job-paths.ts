@@ -1,6 +1,7 @@
 /**
- * Applies the change detection rule (`PathRule`) to a job's attempts. The rule returns a reason for
- * each path, which both determines whether the attempt is outdated and is shown to the user.
+ * Decides which changed paths make an attempt outdated, and explains to the user how each path is
+ * treated. Both come from the reason that `PathRule` (path-rule.ts) assigns to the path, such as
+ * 'edited' or 'created', so the explanation always matches the decision.
  */
 import type { FoundPath, PathKind } from '../../../base/ports/inputs.ts';
 import type { ComparedPath } from '../../../base/records/items/item.ts';
@@ -17,7 +18,10 @@ export interface ComparedAttempt extends RerunDecision {
   readonly isSelected: boolean;
   readonly revision: number;
   readonly differing: readonly ComparedPath[];
-  /** The unchanged paths that `PathRule` must still classify. */
+  /**
+   * Paths that still match their record but may need a warning, because they changed while the
+   * command ran or were too large to compare.
+   */
   readonly same: readonly ComparedPath[];
   readonly missing: readonly ComparedPath[];
 }
@@ -55,8 +59,8 @@ export class JobPaths {
   }
 
   /**
-   * Registers paths that an attempt did not record as inputs, because they were declared with
-   * `--makes` at the time.
+   * Registers paths that were declared with `--makes` when an attempt ran, but no longer are. The
+   * attempt did not record them as inputs, so they cannot be checked for changes.
    */
   noteUndeclared(names: readonly string[]): void {
     for (const name of names) this.undeclared.add(name);
@@ -95,12 +99,13 @@ export class JobPaths {
   }
 
   /**
-   * Assigns a reason to each path, and drops words that are not paths. Call this after
-   * `evaluateAttempt` has run for every attempt. Pass `keepsResults` if the run reuses existing
-   * results of the current command: a path then counts as compared only if those results recorded
-   * it.
+   * Explains how change detection treats each path, and drops words that are not paths. Call this
+   * after `evaluateAttempt` has run for every attempt. Pass `keepsResults` if the run reuses
+   * existing results of the current command: a path then counts as compared only if those results
+   * recorded it.
    *
-   * Invariant: editing a path whose class is "compared" makes a result outdated.
+   * Invariant: if a path is reported as "compared" (path-classes.ts), editing it makes a result
+   * outdated.
    */
   classify(paths: readonly FoundPath[], keepsResults = false): ClassifiedPath[] {
     return paths.flatMap(({ name, place, kind, similar = [] }) => {

@@ -81,7 +81,7 @@ interface Wording {
   readonly skipsSetup?: boolean;
 }
 
-/** One line for each reason. */
+/** Returns the notices about paths that are not checked for changes, one line per reason. */
 export const notComparedTexts = (
   all: readonly ClassifiedPath[],
   { shown = fewNames, skipsSetup = false }: Wording = {},

@@ -27,7 +27,9 @@ export const withDeclared = (
 ): readonly ComparedPath[] =>
   paths.map((path) => {
     const { name, place, directory } = path;
-    // The stored digest of a directory that all items name cannot be recomputed to exclude a path declared later.
+    // A directory that is common to all items is recorded as a single digest. If a newly declared
+    // path is inside it and was not excluded then, it cannot be removed from that digest now. The
+    // whole directory must then be treated as output.
     const isInDigest = (each: string): boolean =>
       place === undefined &&
       isAtOrBelow(each, absolute(name)) &&
@@ -39,9 +41,11 @@ export const withDeclared = (
   });
 
 /**
- * The paths that are exempt from comparison because an item declares `declared` as its own output.
- * Usually this is just `declared`. However, an attempt that predates the declaration has no record
- * of its output, so any files at or below that path that it only read are still compared.
+ * Returns the paths to skip when checking an attempt's inputs, given that `declared` is one of the
+ * item's `--makes` paths. Usually this is just `declared`. However, if the attempt ran before
+ * `--makes` was added, it may have recorded inputs at or below that path. Nothing else would detect
+ * changes to those, so they are still compared, and only the other recorded paths there are
+ * skipped.
  */
 export const exemptBy = (
   declared: string,
@@ -71,31 +75,34 @@ export const isWithinAny = (paths: ReadonlySet<string>, name: string): boolean =
  * 2. A file that did not change while this command ran is up to date if it is still unchanged.
  *    Otherwise it counts as edited, or as in doubt if it last changed during another command.
  * 3. If an item's own file changed while the command ran, but the corresponding file (same `place`)
- *    of some done item did not, it counts as edited. If `wc {}` did not modify `a`, it did not
- *    modify `b` either.
- * 4. An item's own file is output if another item's command created its corresponding file. It is
- *    assumed to come from an earlier attempt that was killed.
+ *    of some done item did not, it counts as edited. For example, if `wc {}` left `a` unchanged, a
+ *    change to `b` during `wc b` is attributed to the user.
+ * 4. An item's own file is output if another item's command created its corresponding file. If it
+ *    existed beforehand, it is assumed to be left over from a killed attempt.
  * 5. Any other file that changed while the command ran counts as edited if it has changed again
  *    since. Otherwise it is in doubt, as after `sed -i … {}`: the run warns about it, but does not
  *    rerun the command.
  *
- * A directory that differs counts as edited, with two exceptions. It is output if a command created
- * it. It is in doubt if it is not the item's own and a command wrote to it in the attempt's
- * revision
- * or a later one.
+ * A directory that differs from its record counts as edited, with two exceptions:
+ *
+ * - It is output if a command created it.
+ * - It is in doubt if it is not the item's own, and a command wrote to it in the attempt's revision
+ *   or a later one.
  */
 export class PathRule {
   private readonly isUnfinished: () => boolean;
-  /** The names of the paths that a command has created. `createdPlaces` has the `place` keys of their records. */
+  /** The paths that a command has created. `createdPlaces` holds their places. */
   private readonly created = new Set<string>();
   private readonly createdPlaces = new Set<string>();
   /**
-   * The places of created paths inside an item's directory. Everything below them is also output.
+   * The subset of `createdPlaces` whose paths are inside a directory that the same attempt
+   * recorded. Everything below such a path is also output.
    */
   private readonly createdMembers = new Set<string>();
   /**
-   * The paths written during any item's last attempt, each with up to two of the items that name
-   * it.
+   * Maps each path written during an item's last attempt to the items that name it, or to null
+   * until `noteReads` has run. At most two items are stored, which is enough to show that the path
+   * is shared.
    */
   private readonly written = new Map<string, Set<string> | null>();
   /** The paths common to all items that some item's last attempt recorded. */
@@ -134,7 +141,9 @@ export class PathRule {
         if (paths.some((each) => each.directory && name.startsWith(`${each.name}/`)))
           this.createdMembers.add(place);
       }
-      // A common file may also have been written by a command that is still running or was killed.
+      // Whether the file is still as the commands left it. For a file common to all items, assume
+      // so if any command is still running or was killed, because that command may account for the
+      // difference.
       const isAsLeft = (): boolean =>
         !differing.includes(path) || (place === undefined && this.isUnfinished());
       if (during === 'changed' && isAsLeft()) this.unchangedSinceWrite.add(name);

@@ -21,15 +21,18 @@ import type { CoverageTotals } from '../../../base/records/exploration/entry.ts'
 import type { Finding } from '../../../base/records/exploration/features.ts';
 
 /**
- * Two stack overflows whose call cycles share a function count as the same recursion. The input
- * merely determines which cycle is taken.
+ * Whether two stack overflows count as the same runaway recursion. It is enough that their stacks
+ * share a function, because different inputs can recurse through it along different call paths.
  */
 const isSameRecursion = (a: CrashCause, b: CrashCause): boolean =>
   a.type === OVERFLOW &&
   b.type === OVERFLOW &&
   a.frames.some((frame) => b.frames.some((other) => other.function === frame.function));
 
-/** Both crashes must come from the same build. */
+/**
+ * Whether two crashes are the same bug. They must come from the same build, because line numbers
+ * may be compared.
+ */
 export const isSameBug = (a: CrashCause, b: CrashCause): boolean =>
   (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
@@ -42,8 +45,8 @@ type BugTotals = Pick<CoverageTotals, 'bugs' | 'fixedBugs' | 'unreproduced' | 'n
  */
 const INPUTS_MAX = 100;
 /**
- * A group without stack frames may contain many distinct bugs, so it gets higher limits, taken from
- * AFL++.
+ * Findings without a stack trace are grouped only by kind and crash type, so one group may hide
+ * many distinct bugs. Such groups keep more inputs. These limits are taken from AFL++.
  */
 const FRAMELESS_INPUTS_MAX = { crash: 10_000, unreproduced: 10_000, hang: 512 };
 
@@ -122,7 +125,8 @@ export class BugTable {
   }
 
   /**
-   * Finds the bug of a failed check that version 0.1.0 stored with the signal as its crash type.
+   * Version 0.1.0 recorded the signal as the crash type of a failed check. This finds such a stored
+   * bug for a new failed check, so that it is not counted as a second bug.
    */
   #matchSignal(group: FindingGroup): BugState | undefined {
     if (group.type !== FAILED_CHECK) return undefined;

@@ -28,7 +28,10 @@ export class CoverageMap {
   /** True until the files kept under a previous coverage build have been remeasured. */
   isStale = false;
   end: CoverageEntry['end'];
-  /** The totals in the entry that set `end`. Null if reading started after that entry. */
+  /**
+   * The totals at the time when the campaign was stopped (`end`). Null if it has not been stopped,
+   * or if the replay started from a later snapshot.
+   */
   totalsAtEnd: CoverageTotals | null = null;
   /** Maps each master's ID to the number of its last entry, if that entry has kept files. */
   readonly lastEntries = new Map<string, number>();

@@ -1,7 +1,8 @@
 /**
  * Decides which files an exploration keeps, and their priority (`rank`). Each file's features (its
  * bits in the coverage map) are compared with the map and with the files kept earlier in the batch.
- * A file's signature is a hash of all its features.
+ * A file's signature is a hash of all its features. The decisions form the next entry of the
+ * coverage log, the shared record of kept files.
  *
  * Invariant: a file that is discarded against an older map would also be discarded against every
  * later map of the same build. A master therefore needs the newest map only if it wants to keep
@@ -54,7 +55,7 @@ export interface CorpusCandidate
   readonly examination?: CrashExamination;
   /** Set if the file crashes the sanitizer build but not the coverage build. */
   readonly sanitizerCrash?: SanitizerCrash | undefined;
-  /** A seed that has just been executed. */
+  /** The file is the input that the executor has just run, rather than one of its children. */
   readonly isInput?: boolean;
   /**
    * The stored details of a former finding from format 4, which did not group findings into bugs.
@@ -72,7 +73,10 @@ const STORED_SOURCES: Readonly<Record<CorpusCandidate['source'], KeptInput['sour
 
 export interface Policy {
   readonly keep: 'new' | 'all';
-  /** How many files may be kept that have nothing new but their signature. */
+  /**
+   * How many files may be kept even though they only combine known features in a new way (a new
+   * signature). Such files keep the workers busy when few items are pending.
+   */
   readonly reserveRoom: number;
 }
 
@@ -150,8 +154,9 @@ const reportOf = ({ examination }: CorpusCandidate): Partial<KeptInput['finding'
 };
 
 /**
- * A finding's deduplication key. It includes the bug, because two bugs may cover the same edges. If
- * the crash was not re-examined, only its signal distinguishes it.
+ * The key by which duplicate findings are recognized. It includes the bug, because two bugs may
+ * cover the same edges. If the crash was not run again to determine its cause, the key uses the
+ * signal in place of the bug.
  */
 const signatureOf = (finding: Finding, candidate: CorpusCandidate, bug: string): string => {
   const path = findingSignature(finding, candidate);
@@ -201,8 +206,9 @@ class Draft {
   }
 
   /**
-   * Call this after `take`. The file also stays in the corpus, so that an error visible only to a
-   * sanitizer does not block exploration of the code beyond it.
+   * Records a finding if the file crashes only the sanitizer build. Call this after `take`. The
+   * file also stays in the corpus, so that such an error does not block exploration of the code
+   * beyond it.
    */
   takeSanitizerCrash(candidate: CorpusCandidate): void {
     const { content, sanitizerCrash } = candidate;
@@ -214,7 +220,10 @@ class Draft {
     if (bug !== null) this.#keepFinding(crashed, crashed.finding, bug, {});
   }
 
-  /** Seeds are already items. Keeping one makes it available to the fuzzers. */
+  /**
+   * Keeps a seed unless its coverage is already known. Seeds are items either way, so keeping one
+   * only records its coverage and makes it available to cooperating fuzzers.
+   */
   #takeSeed(candidate: CorpusCandidate): void {
     const { features, bytes } = candidate;
     const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
@@ -224,7 +233,8 @@ class Draft {
       if (candidate.isInput === true) this.#keep(candidate, { isRedundant: true });
       return;
     }
-    // Fuzzers ignore an empty file, so it must not make the other seeds redundant.
+    // Do not add an empty seed's coverage to the map. Fuzzers ignore empty files, so they still
+    // need a non-empty seed with that coverage, which would otherwise be dropped as redundant.
     if (!isMeasured || bytes > 0) this.#cover(features);
     this.#keep(candidate, {});
   }

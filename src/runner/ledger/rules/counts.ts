@@ -19,7 +19,10 @@ export const selectionCounts = (count: (key: keyof SelectionCounts) => number): 
   return counts;
 };
 
-/** Makes one pass over the shards, because masters call this for each item. */
+/**
+ * Sums the item counts of all shards. It does so in a single pass, because masters call it once per
+ * item.
+ */
 export const countsOf = (states: readonly ShardState[]): LedgerCounts => {
   const sums = { items: 0, pending: 0, delayed: 0, leased: 0, committing: 0, failed: 0 };
   const selection = { setAside: 0, earlier: 0, failedBefore: 0 };

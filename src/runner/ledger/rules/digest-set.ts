@@ -1,8 +1,8 @@
 import { HashIndex } from './hash-index.ts';
 
 /**
- * The first lookups, up to this many, use a linear scan. Together they cost about as much as
- * building the index that later lookups use.
+ * A `DigestSet` answers this many lookups by linear scan before it builds a hash index. Building
+ * the index costs about as much as these scans, so it is not worthwhile for fewer lookups.
  */
 const PASSES_MAX = 32;
 

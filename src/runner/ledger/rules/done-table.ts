@@ -2,11 +2,12 @@
  * A compact binary table of the done items in one shard. An item's identity is its input's path or
  * name, and its revision is the version of the command that it ran. Each item takes (in bytes):
  *
- * - a 60-byte row: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ record number (4),
- *   which is the 1-based index of its result record's digest, or 0 if it has none
- * - a 12-byte mark, which is the mutable part: selection (4) ‖ digest of size, mtime and inode (8)
+ * - a 60-byte row: key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16) ‖ record number (4)
+ * - a 12-byte mark, which later runs update: the number of the last selection that included the
+ *   item (4) ‖ digest of the input's size, mtime and inode (8)
  * - 8 bytes in a hash index that is between 3/8 and 3/4 full
- * - 32 bytes for the digest of its result record, if it has one
+ * - 32 bytes for the digest of its result record, if it has one. These digests are in a separate
+ *   array, and the row's record number is a 1-based index into it, or 0 for none.
  *
  * That is enough to recognize the input, reject a late request and verify the result. The item's
  * name, size, parent, owner and attempt count are dropped.
@@ -34,8 +35,8 @@ const NAME_AT = REVISION_AT + 4;
 const NAME_END = NAME_AT + NAME_DIGEST_BYTES;
 const ROW_BYTES = NAME_END + 4;
 /**
- * The stored form of a row: its fields through the identity digest, then the mark. Any record
- * digest follows these bytes.
+ * The size of a row on disk: the key, token, revision and identity digest, followed by the mark.
+ * The digest of the result record, if any, comes after these bytes.
  */
 export const STORED_ROW_BYTES = NAME_END + MARK_BYTES;
 const PAGE_ROWS = 4096;

@@ -1,11 +1,13 @@
 /**
- * Work stealing in a job with many masters: decides which shard a master helps with once its
- * preferred shards are empty, and when [P-148].
+ * Work stealing in a job with many masters. A master normally claims items from the shards assigned
+ * to it, and becomes a "helper" in another shard once those are empty. This module decides which
+ * shard it helps with, and when [P-148].
  *
- * A helper must first read the shard's log. If all idle masters did that for the last few items,
- * the reads would occupy the server for longer than the items take to run. Helpers therefore start
- * in turns, a few at a time. Each turn lasts long enough for their claims to appear in the item
- * counts that the root master reports.
+ * A helper must first read the shard's transaction log. If all idle masters did that for the last
+ * few items, the reads would occupy the server for longer than the items take to run. Helpers
+ * therefore start in turns, a few at a time. Each turn lasts long enough for their claims to appear
+ * in the item counts that the root master reports, so that later helpers can see whether any work
+ * is left.
  */
 import { pollMsForViewSize } from '../../../coordinator/members/rules/intervals.ts';
 import { spreadOf } from './shard-owners.ts';
@@ -17,7 +19,10 @@ import { spreadOf } from './shard-owners.ts';
 const FULLEST_SHARE = 1 / 3;
 /** Ranks that are equal modulo this number choose the same shard. */
 const CHOICES = 32;
-/** A shard takes one transaction at a time, so more new helpers would only wait for its lock. */
+/**
+ * The maximum number of helpers that start per shard in one turn. A shard takes one transaction at
+ * a time, so any more would only wait for its lock.
+ */
 const HELPERS_PER_SHARD = 8;
 /** A claim appears in the root master's report after about this many poll intervals. */
 const POLLS_PER_TURN = 4;
@@ -27,7 +32,10 @@ const POLLS_PER_TURN = 4;
  */
 const READS_PER_POLL = 64;
 const READ_POLLS_MAX = 8;
-/** Bounds the wait for an item that only one master can run. */
+/**
+ * The maximum number of turns that a helper waits. Its turn must not be too far off, because it may
+ * be the only master that can run a pending item.
+ */
 const TURNS_MAX = 32;
 
 /** Chooses among shards that are ordered by backlog, largest first. The first get the most helpers. */
@@ -49,9 +57,9 @@ export interface HelperDemand {
 }
 
 /**
- * How long a helper waits for its turn. Each turn admits about one master per item that is expected
- * to be still pending. The counts are seconds old, so every busy worker is assumed to have taken
- * one more item since.
+ * How long a helper waits for its turn. Each turn admits about one helper per item that is still
+ * pending. The reported counts are seconds old, so that number is estimated as `pending - leased`,
+ * on the assumption that every busy worker has since claimed another item.
  */
 export const helperWaitMs = (rank: number, demand: HelperDemand): number => {
   const { masters, leased, pending, shards, unread, misses } = demand;

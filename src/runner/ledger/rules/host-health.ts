@@ -2,9 +2,10 @@
  * Tracks the members on which each item has failed, and the members that fail every item, for
  * example because their host lacks the program.
  *
- * A member leaves a failed item to the others only while one of them might succeed, and only for a
- * limited time. Members may disagree about each other's health, but that affects only which of them
- * claims an item first.
+ * After an item fails on a member, that member holds off retrying it so that another host can try.
+ * It does so only for a limited time, and only while some healthy member has not tried the item.
+ * Members may disagree about each other's health, but that affects only which of them claims an
+ * item first.
  */
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { Items } from './lease.ts';
@@ -72,8 +73,8 @@ export class HostHealth {
         if (isOver || kind === 'withdraw') this.failed.delete(operation.item);
         continue;
       }
-      // An item that merely needs its next higher time or memory limit does not reflect on the
-      // host.
+      // The item hit a time or memory limit and will be retried with a higher one. That is no sign
+      // of a faulty host.
       if (operation.exhausted !== undefined) continue;
       const { item, reason, said = '', result, final } = operation;
       const failure = { name: items.get(item)?.name ?? item, reason, said };

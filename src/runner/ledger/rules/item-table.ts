@@ -31,8 +31,8 @@ import { writeMark } from './row-mark.ts';
 import { inSelection, isSelected } from './selection.ts';
 
 /**
- * The identity digest of an item that a program added. It cannot collide, because no input name
- * contains NUL.
+ * A sentinel identity digest for done items that a program added. No real input has this digest,
+ * because input names cannot contain NUL.
  */
 const ADDED_BY_PROGRAM = nameDigest('\0brought');
 const NO_IDENTITY = nameDigest(null);
@@ -77,8 +77,9 @@ export class ItemTable {
   readonly committing = new Set<string>();
   private readonly held = new Map<string, ItemState>();
   /**
-   * The hashes of the held keys, used as a set (every row number is 0). Checking it first avoids
-   * converting most keys to strings when loading a file.
+   * The hashes of the held items' keys. When a snapshot is loaded, keys arrive as bytes, and
+   * checking this first avoids converting most of them to strings for a lookup in `held`. The index
+   * serves only as a set, so all its row numbers are 0.
    */
   private readonly heldHashes = new HashIndex();
   /** The number of held and packed items that also have a done row, because they are run again. */
@@ -87,7 +88,10 @@ export class ItemTable {
   private identities: IdentityIndex | null = null;
   private changes: TableChanges | null = null;
 
-  /** `shards` is the number of tables among which the cache budget is divided. */
+  /**
+   * `shards` is the job's number of shards. Each shard's table gets an equal share of the cache of
+   * decompressed packs.
+   */
   constructor(shards = 1) {
     this.packed = new PackedTable(shards);
   }
@@ -141,8 +145,9 @@ export class ItemTable {
   }
 
   /**
-   * Whether the item is the input with this identity. An adopted item matches every identity, and
-   * so does one whose row has no identity digest.
+   * Whether the item with this key belongs to the input with this identity, as opposed to another
+   * input with the same content. Items that have no identity to compare, such as adopted ones,
+   * always match.
    */
   isNamed(item: string, identity: string | null): boolean {
     const state = this.unlessDone(item);
@@ -196,8 +201,8 @@ export class ItemTable {
   }
 
   /**
-   * The items that a program added. Rows from format 1 are included too, because they have no
-   * identity digest to rule that out.
+   * The items that a program added. Done items from job format 1 are included too, because that
+   * format did not store the identity digest that would distinguish them from listed inputs.
    */
   *addedByPrograms(): Entries {
     for (const [item, state] of this.held)
@@ -244,8 +249,9 @@ export class ItemTable {
   }
 
   /**
-   * The item's `lastResult`, if it is retained during a rerun (retained.ts). Undefined for a leased
-   * item, whose command may have started.
+   * The previous result of an item that is waiting to be rerun, if that result is still intact
+   * (retained.ts). Undefined for a leased item, whose new command may already be overwriting the
+   * output.
    */
   retainedResult(item: string): ItemState | undefined {
     const entry = this.hasReopened ? this.packed.find(item) : -1;

@@ -1,12 +1,13 @@
 /**
- * Implements the ledger's `keep` operation. Each run must add its items to a new selection. Instead
- * of one `select` per item, a `keep` reselects all finished items of an earlier selection at once,
- * and lists only the exceptions. A run's writes are thus proportional to what changed. If the input
- * list is unchanged, `keep` also reselects the pending items (selection/whole-list.ts).
+ * Implements the ledger's `keep` operation. Each run starts a new, numbered selection, and must add
+ * its items to it. Instead of one `select` operation per item, a `keep` reselects all finished
+ * items of an earlier selection at once, and lists only the exceptions. A run's writes are thus
+ * proportional to what changed. If the input list is unchanged, `keep` also reselects the pending
+ * items (selection/whole-list.ts).
  *
- * Guarantee: it selects only items that the run has "named", meaning found among its inputs. The
- * exceptions are computed from exactly the state to which the transaction applies, so concurrent
- * writers cannot widen its effect.
+ * Guarantee: it selects only items that the run has "named", meaning found among its inputs. If
+ * another master changes the shard before the `keep` is written, the exceptions are recomputed, so
+ * it cannot select additional items by accident.
  */
 import type { OperationOf } from '../../../base/records/items/item.ts';
 import type { DoneTable } from './done-table.ts';
@@ -111,8 +112,8 @@ export class NamedItems {
   }
 
   /**
-   * The `keep` operations that are worth writing: those whose exceptions take fewer keys than a `select`
-   * of each named item would.
+   * Builds a `keep` for each earlier selection for which listing the exceptions is shorter than
+   * listing the named items.
    */
   keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
     const keeps: Keep[] = [];
@@ -139,8 +140,9 @@ export class NamedItems {
   }
 
   /**
-   * `others` are the covered rows that the run has not named, which become exceptions. `saved` is the
-   * number of keys that `keep` saves over `select`, if the operation itself counts as one key.
+   * Evaluates a possible `keep` of the `covered` rows. `others` are the rows that the run has not
+   * named, which must be listed as exceptions. `saved` is the number of keys saved compared with
+   * `select`: the named rows, minus the exceptions, minus one for the operation itself.
    */
   private split(items: ItemTable, covered: Rows): { others: Rows; saved: number } {
     const rows = this.rowsIn(items);

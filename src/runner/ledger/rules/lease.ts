@@ -4,17 +4,18 @@
  *
  * - pending -> leased: claim
  * - leased -> done: complete, if there is no result to publish
- * - leased -> committing -> done: commit, which is irreversible, then finish, which can be replayed
+ * - leased -> committing: commit, which irreversibly accepts a result
+ * - committing -> done: finish, once that result is published
  * - leased -> pending: fail, release, revoke, or the owner left the view
  * - leased -> failed: fail with no attempt left
- * - leased -> withdrawn: the input's content changed
+ * - leased -> withdrawn: the input's content changed, so the item no longer counts
  * - done, failed, withdrawn -> pending: `again`, which reruns the item
  * - pending, leased -> failed: cancel
  * - pending, failed -> done: a new selection restores a previous result (retained.ts)
  *
  * A grant is the issuing of one lease, and a lease's token is the item's number of grants so far. A
  * request with any token but the latest is refused. These functions do not guard against concurrent
- * writers. The transaction log (ledger.ts) does, by giving each transition exactly one predecessor.
+ * writers. The transaction log (ledger.ts) does, by putting all transitions in a single order.
  */
 import type { Transaction } from '../../../base/records/generated/transaction.ts';
 import { assignInput } from '../../../base/records/items/item-input.ts';
@@ -66,8 +67,9 @@ export const reopenItem = (item: ItemState, operation: OperationOf<'again'>): It
   if (operation.token !== item.grants) return 'stale';
   const { phase } = item;
   if (phase !== 'done' && phase !== 'failed' && phase !== 'withdrawn') return 'conflict';
-  // A failed item that was interrupted may have a checkpoint, so continue its attempt numbering
-  // rather than restarting at 1.
+  // A failed item that was ever interrupted may have saved a checkpoint, so its command must not
+  // see attempt number 1 again. Move the used attempts into `interruptions`, which counts towards
+  // that number but not against the attempt limit.
   const { interruptions } = item;
   const continuesNumbering = phase === 'failed' && interruptions !== undefined;
   return {
@@ -86,11 +88,11 @@ export const withdrawItem = (item: ItemState, token: number, actor: Actor): Item
 };
 
 /**
- * The holder cannot find the input, so the item returns to pending for other members. Once every
- * member has missed it, the item:
- * - leaves the selection, if the last holder's command line does not name its directory
+ * Handles a lease holder that cannot find the item's input. The item returns to pending, because
+ * the input may exist on another host. Once no member can find it, the item:
+ * - leaves the selection, if the input's directory is not among the last holder's input options
  *   (`setAside`);
- * - is withdrawn, if a member found other content in its place;
+ * - is withdrawn, if some member found the file with different content;
  * - fails otherwise.
  */
 export const missItem = (
@@ -228,13 +230,16 @@ export const releaseItem = (
 ): ItemTransition => refuseHolder(item, token, actor) ?? unleaseItem(item, interrupted);
 
 /**
- * Any process may revoke a lease. The grant uses no attempt, and its completion will be refused as
- * stale.
+ * Takes a lease away from its holder, which any process may do. The attempt does not count against
+ * the limit, and the former holder's result will be refused as stale.
  */
 export const revokeItem = (item: ItemState, token: number): ItemTransition =>
   refuseHolder(item, token, { incarnation: item.owner }) ?? unleaseItem(item);
 
-/** Consumes the next token, so that a current holder of the item is refused as stale. */
+/**
+ * Marks a pending or leased item as failed and cancelled. This increments the token, so that a
+ * result from the current holder is refused as stale.
+ */
 export const cancelItem = (
   item: ItemState,
   { token, reason, request }: OperationOf<'cancel'>,
@@ -285,14 +290,18 @@ const leasesWhere = (state: LeasedItems, isOwner: (owner: string) => boolean): T
 export const leasesOf = (state: LeasedItems, owner: string): TakenLease[] =>
   leasesWhere(state, (each) => each === owner);
 
-/** Whether a lease was revoked in transactions that were skipped by loading a snapshot. */
+/**
+ * Whether the lease with this token was revoked, judging by the item's state in a newer snapshot. A
+ * master needs this when it loads that snapshot instead of reading the intervening transactions.
+ */
 export const wasRevokedSince = (after: ItemState | undefined, token: number): boolean =>
   after === undefined || after.grants !== token || after.phase === 'pending';
 
 /**
- * Whether a transaction of `owner` is among those that were skipped by loading a snapshot. Only a
- * claim leaves proof of that. For other operations the result is false, which is safe because
- * repeating them changes nothing.
+ * Whether a transaction that `owner` tried to write took effect, judging only by the item states in
+ * a later snapshot. That can be established only if it contains a claim, because `owner` then holds
+ * the lease. Otherwise this returns false. That is safe, because writing any other operation a
+ * second time changes nothing.
  */
 export const wasApplied = (
   { operations }: Pick<Transaction, 'operations'>,
@@ -330,9 +339,10 @@ export const expireItem = (item: ItemState): ItemState => ({
 });
 
 /**
- * An item runs alone once this many masters have died while holding it. A single loss usually has
- * another cause, such as a node failure or the job's time limit. Waiting for a second may cost one
- * more master, but avoids hours of idle CPUs.
+ * Once this many masters have died while holding an item, the item is suspected of killing them,
+ * and runs with no other item on its master. A single death usually has another cause, such as a
+ * node failure or the job's time limit. Waiting for a second may cost one more master, but running
+ * items alone without need could leave CPUs idle for hours.
  */
 const LOSSES_BEFORE_ALONE = 2;
 

@@ -1,5 +1,7 @@
 /**
- * The state of one ledger shard, and how a transaction changes it.
+ * The state of one ledger shard, and how a transaction changes it. A shard is stored as a log of
+ * numbered transaction files, grouped into directories called segments. Each transaction is a list
+ * of operations on items.
  *
  * `applyTransaction` depends only on the state and the transaction, so all readers of a log reach
  * the same state. It applies a transaction completely or not at all. Each transaction number is
@@ -68,8 +70,8 @@ export interface ShardState {
   /** The number of failed items that this selection inherited from an earlier one. */
   failedBefore: number;
   /**
-   * All user requests up to this position in the request log have been applied. Shard 0 has the
-   * highest value.
+   * The shard has applied all user requests (such as `add` and `cancel`) up to this position in the
+   * job's request log. Of all shards, shard 0 has the highest value.
    */
   applied: number;
   /**
@@ -195,11 +197,16 @@ export class Draft {
   }
 
   /**
-   * Enters a view, ending the leases of the masters that it drops. With `lone`, which this release
-   * always sets, an item runs alone once two masters have died while holding it. Without `lone`,
-   * each such death counts as an attempt. The items of masters that were asked to stop (`stopped`)
-   * count as interrupted instead. If the view starts a new selection, items that are waiting for a
-   * rerun get their previous results back (retained.ts).
+   * Enters a view, ending the leases of the masters that are no longer members. The effect on each
+   * such item depends on the operation:
+   *
+   * - If its master had been asked to stop (`stopped`), the item counts as interrupted.
+   * - Otherwise, with `lone`, which this release always sets, the master's death is counted. After
+   *   two deaths, the item runs with no other item on its master.
+   * - Without `lone`, each death uses up an attempt.
+   *
+   * If the view starts a new selection, items that are waiting for a rerun get their previous
+   * results back (retained.ts).
    */
   enterView({ members, lone, stopped, selection = 0 }: Omit<OperationOf<'view'>, 'kind'>): void {
     if (selection > this.selection)
@@ -272,8 +279,9 @@ export class Draft {
     for (const item of isWanted.among?.(this.base) ?? this.base.pending) {
       const state = this.get(item);
       if (state !== undefined && isOpen(item, state)) yield [item, state];
-      // Every claim scans past the items that this host cannot run, so cache them instead of
-      // decompressing them each time.
+      // Pending items are stored compressed (pack.ts). Items that this master skips stay at the
+      // front of the queue, so every claim examines them again. If there are many, leave them
+      // decompressed.
       else if (++passed > PACK_ROWS) this.base.items.packed.keepDecoded(item);
     }
     for (const [item, state] of this.changes)

@@ -1,11 +1,14 @@
 /**
  * The order in which pending items start: by `rank` (an item's priority, 0 by default), then by
- * input position, then by arrival. Items without a position come last within their rank. So do
- * items that have failed or whose master died, so that they cannot hold up the others. An item
- * being retried with more memory comes first, because smaller items would otherwise starve it.
+ * position in the input list, then by when they became pending. Within a rank, there are
+ * exceptions:
  *
- * The order is only advisory. A transaction may claim any pending item, and replay ignores the
- * order.
+ * - Items without a position come last.
+ * - So do items that have failed or whose master died, so that they cannot hold up the others.
+ * - An item being retried with more memory comes first. Otherwise smaller items could keep taking
+ *   the memory that it is waiting for.
+ *
+ * The order is only advisory: a transaction is valid whichever pending item it claims.
  */
 import type { ItemState, Lease } from '../../../base/records/items/item.ts';
 import { numberIn } from '../../../base/records/items/values.ts';
@@ -63,9 +66,10 @@ export const inStartOrder = (leases: readonly Lease[]): Lease[] =>
     .map(({ lease }) => lease);
 
 /**
- * How many items to take from each queue to get the first `count` items overall. With `fewQueues`,
- * the queues are merged by rank only, so within a rank one queue is emptied before the next. Stops
- * at the first item that `admits` rejects.
+ * Divides a claim of `count` items among the shards. Each of `queues` yields one shard's pending
+ * items in start order, and the result is how many to take from each to get the first `count`
+ * overall. With `fewQueues`, input positions are ignored so that fewer shards are written: within a
+ * rank, one queue is emptied before the next. Stops at the first item that `admits` rejects.
  */
 export const sharesOf = (
   queues: readonly Iterator<readonly [string, ItemState]>[],
@@ -106,7 +110,10 @@ const BLOCK_ROWS_MAX = 512;
  * item that arrived later has a higher row number.
  */
 export class PendingQueue {
-  /** Sorted, and split so that a change moves few rows. Invariant: no block is empty. */
+  /**
+   * The rows in sorted order, split into blocks so that an insertion or deletion shifts only one
+   * short array. Invariant: no block is empty.
+   */
   private readonly blocks: number[][] = [];
   private readonly compare: (one: number, other: number) => number;
 

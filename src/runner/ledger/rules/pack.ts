@@ -87,7 +87,10 @@ export const hashOfName = (name: string): number => {
 
 export const hashOfLastPart = (path: string): number => hashOfName(basename(path));
 
-/** A wildcard hash, for an item whose `name` and `origin` have different basenames. */
+/**
+ * The basename hash of an item whose name and path (`origin`) have different basenames. A row has
+ * room for only one hash, so searches treat this value as matching every basename.
+ */
 export const ANY_LAST_PART = 0;
 
 const lastPartHashOf = ({ name, origin }: ItemState): number => {

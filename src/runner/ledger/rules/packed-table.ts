@@ -56,7 +56,10 @@ export class PackedTable {
   private readonly pinned = new WeakSet<Pack>();
   private readonly decodedMax: number;
   private readonly byKey = new HashIndex();
-  /** These two are built on first use, because most readers need neither. */
+  /**
+   * The index by input path or name, and the queue of pending items. Both are built on first use,
+   * because most readers need neither.
+   */
   private byIdentity: HashIndex | null = null;
   private queue: PendingQueue | null = null;
 
@@ -214,9 +217,11 @@ export class PackedTable {
   }
 
   /**
-   * Appends a pack loaded from a file. `removePrevious` must remove any previous state of the given
-   * item. It is skipped if the key's hash is new and no item in the pack has ever started, because
-   * the item then cannot be leased or done either.
+   * Appends a pack loaded from a file. Its items may already have an older state, in this table or
+   * as leased or done items elsewhere, which `removePrevious` must remove.
+   *
+   * For speed, that call is skipped if there can be no older state: the key's hash is not in this
+   * table, and no item in the pack has ever been leased or cancelled.
    */
   restore(pack: Pack, removePrevious: (key: DataView, at: number) => void): void {
     const { byKey } = this;
@@ -224,7 +229,9 @@ export class PackedTable {
     this.endGrowing();
     const first = this.end;
     for (let row = 0; row < count; row++) hashes[row] = hashOfKey(view, row * ROW_BYTES);
-    // Mark the pack as growing, so that it is not freed midway if it contains an item twice.
+    // Mark the pack as growing while it is loaded, because `delete` never frees that pack. If the
+    // pack lists an item twice, removing the first copy could otherwise leave it empty and free it
+    // midway.
     this.packs.push((this.growing = pack));
     const hasStarted = (pack.allFlags & FLAG.started) !== 0;
     for (let row = 0; row < count; row++) {
@@ -270,7 +277,8 @@ export class PackedTable {
     const flags = pack.flags(row);
     const group = this.groupOf(pack, row);
     pack.used += 1;
-    // Access by a computed name is slow, and nearly all rows are pending.
+    // Special-case 'pending', which applies to nearly all rows, because `counts.pending` is faster
+    // than `counts[group]`.
     if (group === 'pending') this.counts.pending += 1;
     else this.counts[group] += 1;
     if ((flags & FLAG.input) !== 0) this.byIdentity?.add(pack.identityHash(row), entry);

@@ -1,8 +1,11 @@
 /**
- * Turns a master's ledger requests into the operations of one transaction.
+ * Turns a master's ledger requests (such as "claim 4 items") into the operations of one transaction
+ * in a shard's log. These are internal calls, unlike the user requests that `add` or `cancel` store
+ * in the job's request log.
  *
- * Operations prepared against a state can always be applied to it. If another writer takes the
- * transaction number first, the requests are prepared again and may then be refused.
+ * Operations prepared against a shard state can always be applied to that state. If another writer
+ * appends a transaction first, the requests are prepared again against the new state, and may then
+ * be refused.
  */
 import type { OpenedItem } from '../../../base/ports/inputs.ts';
 import { check } from '../../../base/errors/assert.ts';
@@ -83,9 +86,9 @@ export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
 };
 
 /**
- * Ties a ledger request to the user request at this position in the request log. A shard that has
- * already applied that position refuses it, so a stalled writer cannot repeat it after a later
- * request.
+ * For a ledger request that carries out a user request: the position of the latter in the request
+ * log. A shard that has already applied that position ignores the ledger request. Otherwise a
+ * stalled writer could, for example, cancel an item again after the user has re-added it.
  */
 interface Steered {
   readonly position?: number;
@@ -97,7 +100,10 @@ interface Steered {
  */
 export interface HeldCancel {
   readonly position: number;
-  /** An item whose selection number is higher than this is not cancelled again. */
+  /**
+   * The cancellation skips items that have been in a selection after this one, so that they are not
+   * cancelled a second time.
+   */
   readonly selection: number;
   readonly reason: string;
 }
@@ -185,10 +191,14 @@ export interface Writer {
   /** The selection of the writer's run. If it is absent or 0, each shard keeps its selection. */
   readonly selection?: number;
   /**
-   * The writer is not a member, and writes in the shard's current view. If `view` is 0, it can only
-   * revoke leases. Otherwise it can add and cancel items until the shard enters a later view. If
-   * the ledger was created on demand and the shard is still empty, the writer first enters `view`
-   * on behalf of `members` [P-321].
+   * Set for a writer that is not a member, such as a command run from a terminal. It writes in the
+   * shard's current view instead of entering its own.
+   *
+   * - If `view` is 0, it can only revoke leases.
+   * - Otherwise it can add and cancel items, as long as the shard's view is not later than `view`.
+   *
+   * A shard of a ledger that was created on demand may have no view yet. The writer then starts it
+   * with `view` and `members` [P-321].
    */
   readonly outside?: true;
   /** The lease holders that this view drops and that had been asked to stop. */
@@ -241,8 +251,9 @@ const costOf = (request: LedgerRequest): { operations: number; bytes: number } =
   if (request.kind === 'retract') return { operations: 2, bytes: 2 * OPERATION_BYTES };
   const reason = 'reason' in request ? request.reason.length : 0;
   const lastLineLength = 'said' in request ? (request.said?.length ?? 0) : 0;
-  // `sealed` is already JSON, so each character takes at most three bytes even when it is quoted
-  // again.
+  // `sealed` is the serialized result record. Being JSON already, it has no control characters, so
+  // each character takes at most three bytes rather than six when it is embedded in the
+  // transaction.
   const sealed = 'sealed' in request ? 3 * (request.sealed?.length ?? 0) : 0;
   const host = 'delay' in request ? (request.delay?.host?.length ?? 0) : 0;
   const bytes =
@@ -325,8 +336,9 @@ export const prepare = (
     return { ok: false, view: writer.view, evicted: true };
   const { operations } = draft;
   const outcomes: LedgerOutcome[] = [];
-  // A new selection must be written even without operations, or the writer would keep claiming the
-  // old pending items.
+  // If the writer's view starts a new selection, write the `view` operation even if the requests
+  // produce no operations. Otherwise the shard would stay in the old selection, and the writer
+  // would keep trying to claim its pending items.
   let fenced = draft.selection > state.selection;
   let room = REQUEST_OPERATIONS_MAX;
   let roomBytes = REQUEST_BYTES_MAX;
@@ -436,14 +448,16 @@ const selectionOperationFor = (
   if (known === undefined) return assignInput({ kind: 'add', item } as const, found);
   const kind = operationFor(item, known, draft.selection, rule);
   if (kind === null) return null;
-  // The scan skipped reading this file because the item was done, but that may have changed since.
-  // Its incomplete input fields must not overwrite the stored ones.
+  // With `isFinished`, the input scan did not read the file because the item was done at the time,
+  // so `found` has incomplete input fields. Even if the item is no longer done, they must not
+  // overwrite the stored ones.
   const isUnread = found.isFinished === true;
   if (isUnread && known.phase === 'done') return { kind: 'select', item };
   const named = isUnread ? known : found;
   if (kind === 'again') {
-    // Only a retry preserves `{#}`. A rerun assigns new numbers to done items, because the ledger's
-    // state does not retain their old ones, so it must renumber failed items too.
+    // A failed item that is merely retried keeps its `{#}` number. In a rerun, all items are
+    // numbered from the current input list: done items no longer store their old numbers, and a
+    // failed item's old number could collide with their new ones.
     const isRetry = known.phase === 'failed' && !isOutdated(item, known, rule);
     return {
       kind,

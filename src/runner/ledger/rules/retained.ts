@@ -1,9 +1,11 @@
 /**
- * When a rerun makes a done item pending again, the item retains its old result until the new
- * command starts [P-313].
+ * When `--rerun` makes a done item pending again, the item retains its old result until the new
+ * command starts [P-313]. An interrupted rerun therefore does not lose the results of the items
+ * that it never reached.
  *
- * The old result stays in the table of done items. Starting a new selection restores every such
- * item to done, so each run decides afresh what to rerun.
+ * Such an item has the `retains` flag, and its old result stays in the table of done items. When
+ * the next run starts its selection, every such item is restored to done, so each run decides
+ * afresh what to rerun.
  */
 import type { ItemOperation, ItemState } from '../../../base/records/items/item.ts';
 import type { ItemTable } from './item-table.ts';

@@ -86,7 +86,8 @@ export const jobRevisionOf = (revisions: readonly RevisionRequest[]): JobRevisio
   const outdated = new Set<number>();
   const changes = new Map<number, CommandChange>();
   if (present === undefined) return { revision: 0, revisions, outdated, changes };
-  // Revision 0 holds the items of format 1, which recorded no command.
+  // Items that ran under job format 1, which recorded no command, have revision 0. Any `--rerun`
+  // includes them.
   if (present.rerun !== null) outdated.add(0);
   for (const [index, earlier] of [...upgradeRevisions(revisions).entries()]
     .slice(0, -1)

@@ -1,6 +1,6 @@
 /**
- * Implements `--only`. The run still selects all its inputs, but reruns and claims only those in
- * its scope [P-324].
+ * Implements `--only`. The scope is the set of inputs that `--only` names. The run's selection
+ * still contains all its inputs, but only items in the scope are claimed or rerun [P-324].
  */
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { countsOf } from './counts.ts';
@@ -14,7 +14,9 @@ export interface ItemScope {
   readonly identities: ReadonlySet<string>;
   /** A digest of the names as they were typed. */
   readonly digest: string;
-  /** Some of the named inputs were refused, which counts as a failure. */
+  /**
+   * True if some of the named inputs were rejected, which makes the run exit with a failure status.
+   */
   readonly hasRefused: boolean;
   /** Some of the requested items are still waiting for a result from an upstream step. */
   readonly awaitsEarlierStep: boolean;

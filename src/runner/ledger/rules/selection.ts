@@ -22,7 +22,10 @@ export const isSelected = (item: Pick<ItemState, 'selection'>, selection: number
 export const isSetAside = (item: ItemState, selection: number): boolean =>
   (item.phase === 'pending' || item.phase === 'failed') && !isSelected(item, selection);
 
-/** Whether the item has a result. A committing item counts, because its commit is irreversible. */
+/**
+ * Whether the item has a result. This includes the `committing` phase, in which the ledger has
+ * irreversibly accepted the result but it is not yet published.
+ */
 export const hasResult = ({ phase }: ItemState): boolean =>
   phase === 'done' || phase === 'committing';
 
@@ -63,7 +66,9 @@ export const retainsResult = (key: string, found: ItemInput, rule: RerunRule): b
   rule.discardsResults !== true &&
   (rule.numbers === undefined || rule.numbers.get(key) === numberIn(found.parameters));
 
-/** Whether the item runs again if it is finished. */
+/**
+ * Whether `rule` requires this item to be rerun. The caller must check that the item is finished.
+ */
 export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boolean => {
   const edited = editedFor(rule.verdicts, key, item);
   return edited === undefined ? rule.outdated?.has(item.round ?? 0) === true : edited.length > 0;

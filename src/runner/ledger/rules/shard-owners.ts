@@ -1,7 +1,9 @@
 /**
- * Which member of a view owns which shard, and what members report about their shards.
+ * Assigns the ledger's shards to the members of a view, and builds the reports that members publish
+ * about them. Each shard has exactly one owner, for any number of members and shards.
  *
- * Each shard has exactly one owner, for any number of members and shards.
+ * A position is a transaction number in a shard's log. `knownPositions` holds, for each shard, the
+ * highest position that is known to exist.
  */
 import { RANKS_NAMED_MAX } from '../../../base/records/limits.ts';
 import type { ShardState } from './ledger.ts';
@@ -43,8 +45,9 @@ const GOLDEN_RATIO = (1 + Math.sqrt(5)) / 2;
 export const spreadOf = (number: number): number => (number * GOLDEN_RATIO) % 1;
 
 /**
- * The shard from which a member claims first if it owns none. It varies with the view, because
- * successive replacement masters all join with the same rank.
+ * The shard from which a member claims items first if it owns no shard. The view number is part of
+ * the calculation because masters that replace each other all join with the same rank, and would
+ * otherwise all pick the same shard.
  */
 export const sharedShard = ({ rank, view }: ViewRank, shards: number): number =>
   (rank + Math.floor(spreadOf(Math.max(0, view - 1)) * shards)) % shards;

@@ -1,12 +1,15 @@
 /**
- * Encodes and parses the lines that follow the header of a ledger snapshot, including its
- * incremental and binary variants (snapshot.ts):
+ * Encodes and parses the body of a ledger snapshot, a file that stores the state of a shard's items
+ * (snapshot.ts). Incremental and binary snapshots use the same three kinds of lines:
  *
- * - Item lines: one flockstep-snapshot-item-v7 record for an item that is not done.
- * - Pack lines: the tag `p` and a compressed block of such items (pack.ts).
- * - Done lines: the tag `f` and rows of key (32) ‖ token (4) ‖ revision (4) ‖ identity digest (16)
- *   ‖ mark (12), as described in done-table.ts. With the tag `t`, each row is followed by its
- *   record digest (32).
+ * - An item line is one flockstep-snapshot-item-v7 record, for an item that is not done.
+ * - A pack line has the tag `p`, and holds a compressed block of items that are not done (pack.ts).
+ * - A done line has the tag `f` or `t`, and holds one binary row per done item (done-table.ts).
+ *
+ * A row consists of the item's key (32 bytes), its lease token (4), the version number of its
+ * command (4), the digest of its input's path or name (16), and its selection number together with
+ * a digest of the input's file metadata (12). With the tag `t`, each row is followed by the digest
+ * of the result record (32).
  *
  * An item that was done more than once has several rows. The row with the highest token wins,
  * unless the item also appears in an item line or a pack. base/records/legacy/snapshot-rows.ts

@@ -75,13 +75,15 @@ const withStates = ({ items }: ShardState, keys: readonly string[]): [string, It
   });
 
 /**
- * With `isPacked`, items that are not done stay in compressed blocks (pack.ts), which requires the
- * `packed-items` capability. Otherwise each is decoded and written as a separate line.
+ * Captures the whole state of a shard. With `isPacked`, items that are not done stay in their
+ * compressed blocks (pack.ts), so only releases that support the `packed-items` format extension
+ * can read the snapshot. Otherwise each such item is decoded and written as a separate line.
  */
 export const captureShard = (state: ShardState, isPacked = false): CapturedShard => {
   const { pending, leased, committing, failed, withdrawn, setAside } = state;
   const { packed, done } = state.items;
-  // Indexes and packs keep their order, so that a restored shard grants items in the same order.
+  // Write the items in their in-memory order, so that a restored shard grants leases in the same
+  // order as the original.
   const keys = isPacked
     ? [...leased, ...committing]
     : [...pending, ...leased, ...committing, ...failed, ...withdrawn, ...setAside];
@@ -176,7 +178,11 @@ export function* parseSnapshot(
   return reason ?? { ...lines, header };
 }
 
-/** Changes `state` in steps. It must be empty for a snapshot, and at `since` for a delta. */
+/**
+ * Applies a parsed snapshot or delta to `state`, in steps. For a snapshot, `state` must be empty.
+ * For a delta, the last transaction applied to `state` must be the one that the header's `since`
+ * identifies.
+ */
 export function* applySnapshot(state: ShardState, parsed: ParsedSnapshot): Generator<void, void> {
   const { number, last, segment, view, members, features = [] } = parsed.header;
   const { selection = 0, earlier = 0, failedBefore = 0, applied = 0 } = parsed.header;

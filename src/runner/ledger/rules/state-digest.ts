@@ -13,7 +13,7 @@ import { MARK_BYTES } from './row-mark.ts';
 import { isSelected } from './selection.ts';
 
 export interface LedgerDigests {
-  /** The digest of the successful attempt of each done item. */
+  /** A digest that covers the successful attempts of all done items. */
   readonly attempts: string;
   /** The digest of every item's state, and of whether the item is in the selection. */
   readonly items: string;
@@ -22,7 +22,10 @@ export interface LedgerDigests {
 export interface ShardDigests extends LedgerDigests, Pick<ShardState, 'selection'> {}
 
 const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
-/** Hashed in place of the current selection number, which increases with each run. */
+/**
+ * Hashed in place of an item's selection number if the item is in the current selection. The real
+ * number increases with each run, and would change the digest every time.
+ */
 const PRESENT = -1;
 
 const mix = (state: number, word: number, factor: number): number => {
@@ -81,8 +84,8 @@ const sumOfOthers = ({ items, failed, withdrawn, setAside, selection }: ShardSta
 };
 
 /**
- * Includes the number of done items, because an item being rerun keeps its row and so does not
- * change the sum.
+ * Combines the sum with the number of done items. An item that is reopened for a rerun keeps its
+ * row in the table, so only that number reveals the change.
  */
 const attemptsText = ({ items }: ShardState, sum: Sum): string =>
   JSON.stringify([items.size - items.notDone, sum]);
@@ -105,8 +108,9 @@ export const shardDigests = (state: ShardState): ShardDigests => {
 const digestOf = (parts: readonly unknown[]): string => hash('sha256', JSON.stringify(parts));
 
 /**
- * Includes how far each shard's selection is behind the newest, because a new run may not have reached
- * all shards yet.
+ * Combines the digests of all shards. A new run raises the selection number of each shard
+ * separately, so the `items` digest also covers how far each shard's number lags behind the
+ * highest.
  */
 export const ledgerDigests = (shards: readonly ShardDigests[]): LedgerDigests => {
   const newest = Math.max(...shards.map(({ selection }) => selection));
@@ -116,6 +120,9 @@ export const ledgerDigests = (shards: readonly ShardDigests[]): LedgerDigests =>
   };
 };
 
-/** The `attempts` of `ledgerDigests`, without decoding any item. */
+/**
+ * Computes only the `attempts` digest of `ledgerDigests`, which is cheaper because no item has to
+ * be decoded.
+ */
 export const attemptsDigest = (states: readonly ShardState[]): string =>
   digestOf(states.map((state) => attemptsText(state, sumsOfDone(state).attempts)));

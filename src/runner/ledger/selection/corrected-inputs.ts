@@ -8,8 +8,9 @@ import { valuesOf } from '../../../base/records/items/values.ts';
 import type { Selector } from './selector.ts';
 
 /**
- * Values with an `origin` (from a pipeline step or `--name`) are treated like files, because their
- * content can also change while their name stays the same.
+ * Whether the item is an input whose content can change while its name stays the same. That applies
+ * to the user's files, and to values with an `origin`: a stable name assigned by a pipeline step or
+ * by `--name`.
  */
 const isFile = ({
   adopted,
@@ -27,7 +28,10 @@ export class CorrectedInputs {
     this.selector = selector;
   }
 
-  /** `found` are items that were just selected. Resolves to the items that were withdrawn. */
+  /**
+   * Withdraws the failed earlier versions of the inputs in `found`, which were just selected.
+   * Resolves to the items that were withdrawn.
+   */
   async withdrawFailed(found: readonly NewItem[]): Promise<TakenLease[]> {
     const { selector } = this;
     if (!found.some(isFile)) return [];

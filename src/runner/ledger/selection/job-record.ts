@@ -38,10 +38,12 @@ export interface JobOptions {
 }
 
 /**
- * Creates each shard's first segment (directory of transactions). Its name includes `origin`, the
- * ID of the master that creates the job, and it is created before job.json. No other master can
- * therefore recreate the segment after compaction has removed it, even with a stale directory
- * listing.
+ * Creates each shard's first segment (directory of transactions).
+ *
+ * Old segments are eventually removed by compaction, and must never be recreated. The segment's
+ * name therefore includes `origin`, the ID of the master that creates the job. If a stale directory
+ * listing makes another master repeat this step, it uses a different name, and its segments are
+ * ignored. Unless `defersLedger` is set, the segments are created before job.json.
  */
 export const createLedger = async (
   directory: Pick<SharedDirectory, 'makeDirectory' | 'makeContainers'>,

@@ -18,8 +18,8 @@ import { prefetchTransactions, trimCache } from '../shard/prefetch.ts';
 
 interface Publication {
   /**
-   * The item's key, or '' if several items were published under the name and their order is
-   * unknown.
+   * The key of the published item. It is '' if the latest item cannot be determined, because
+   * several items have the same name and publication time.
    */
   readonly item: string;
   readonly atNs: bigint;

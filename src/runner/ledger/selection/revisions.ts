@@ -17,13 +17,17 @@ import { capabilityMark } from '../../../base/records/capabilities.ts';
 import type { ItemScope } from '../rules/scope.ts';
 
 /**
- * The digest of the `--only` names that restrict a rerun. `names` is the listing of the revisions
- * directory.
+ * Returns the digest of the `--only` arguments that restricted this revision's rerun, or undefined
+ * if there were none. The digest is stored in the name of an entry, `<revision>.only.<digest>`, and
+ * `names` is the listing of the revisions directory.
  */
 export const scopeOfRevision = (names: readonly string[], revision: number): string | undefined =>
   names.find((name) => name.startsWith(`${revision}.only.`))?.split('.')[2];
 
-/** The highest revision number, and whether a run with this request continues that revision. */
+/**
+ * Returns the number of the latest revision, and whether a run with the command and `--rerun` mode
+ * in `request` continues that revision instead of starting a new one.
+ */
 const lastRevision = async (
   ports: ReadPorts,
   epoch: string,

@@ -1,6 +1,6 @@
 /**
  * Records a job's current selection (runner/ledger/rules/selection.ts), and whether all its inputs
- * were listed. A selection is numbered after the view in which it started, so it needs no counter
+ * were listed. A selection takes the number of the view in which it started, so it needs no counter
  * of its own.
  */
 import { boundedText, refuseUsage } from '../../../base/errors/errors.ts';

@@ -82,8 +82,8 @@ export class Selector {
   private readonly options: SelectorOptions;
   private readonly ledger: SelectorLedger;
   /**
-   * The promise of the single call to `selectAllProduced`. Null until a parent's result is found to
-   * be missing.
+   * If a result is missing, its descendants cannot be identified, and `selectAllProduced` runs as a
+   * fallback. This caches its promise, so that it runs only once.
    */
   private unfollowed: Promise<void> | null = null;
   /** For each batch of items being written, its lowest position in the input list. */
@@ -164,9 +164,9 @@ export class Selector {
   }
 
   /**
-   * Reselects a whole list that an earlier scan selected, with the same effect as calling `add` for
-   * each item. Resolves to false, and selects nothing, if any item may need individual handling,
-   * such as a rerun.
+   * Selects all items of an input list that is unchanged since an earlier scan, with the same
+   * effect as calling `add` for each item. Resolves to false, and selects nothing, if any item may
+   * need individual handling, such as a rerun.
    */
   async reselect(list: SelectedList): Promise<boolean> {
     const { outdated, verdicts, retriesFailed, filesOf, heldCancels } = this.options;
@@ -284,7 +284,11 @@ export class Selector {
     return (identity) => known.has(nameDigest(identity));
   }
 
-  /** See `KnownFiles.versionsOf`. */
+  /**
+   * Returns every version that the ledger has of the input with this path or name. A version is
+   * marked unchanged if it matches `now`, the file's current metadata. Implements
+   * `KnownFiles.versionsOf`.
+   */
   versionsOf(identity: string, now: SizeAndTime): KnownVersion[] {
     const digest = nameDigest(identity);
     const rule = isInScope(this.options.scope, { name: identity }) ? this.options : {};
@@ -331,7 +335,7 @@ export class Selector {
     rule: RerunRule,
     signal?: AbortSignal,
   ): Promise<Added> {
-    // Descendants exist only with `--feedback`, and only after the job's first selection.
+    // There are no descendants to reselect without `--feedback`, or in the job's first selection.
     if (this.options.filesOf === undefined || this.selection <= 1) return this.name(items, rule);
     await this.ledger.readAll();
     const tally = noTally();
@@ -402,8 +406,9 @@ export class Selector {
   }
 
   /**
-   * Selects every set-aside file that a command produced, because any of them may descend from the
-   * missing result.
+   * The fallback for when the result of the item `missing` cannot be read, so its descendants are
+   * unknown. Selects every set-aside item that any command produced, because each could be one of
+   * them.
    */
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(

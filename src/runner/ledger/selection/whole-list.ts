@@ -1,10 +1,12 @@
 /**
- * Reselects all the items of an unchanged input list at once [P-323].
+ * Reselects all the items of an unchanged input list with one operation per shard, instead of one
+ * per item [P-323].
  *
- * Each item records the last selection that included it. The shortcut applies only if the items
- * still in the list's earlier selection match the list's checksum, which guarantees that exactly
- * the list's items are selected. The check needs only the ledger, and fails if another run has
- * since added, withdrawn or reselected any of them.
+ * Each item records the number of the last selection that included it. If the list was last used in
+ * selection 5, for example, the operation moves all items that still have the number 5 into the
+ * current selection. That is correct only if they are exactly the list's items, so their keys are
+ * first compared with the list's checksum. The check needs only the ledger, and fails if another
+ * run has since added, withdrawn or reselected any of them.
  */
 import type { SelectedList } from '../../../base/ports/inputs.ts';
 import { KeyChecksum } from '../rules/key-checksum.ts';

@@ -32,16 +32,21 @@ const DONE_BYTES = 56;
  */
 const PACKED_ITEMS_MIN = 16_384;
 /**
- * Adding inputs triggers a new image only if their transactions reach this fraction of the image's
- * size.
+ * Growth of the log triggers a new image only if the transactions since startup, or since the last
+ * image, amount to at least this fraction of the image's estimated size. This avoids rewriting a
+ * large image after a few inputs are added.
  */
 const IMPORT_FRACTION_MIN = 0.1;
 /**
- * A new image is written after this many `keep` operations (bulk reselections). Replaying each one
- * scans all items, so together they take about as long as loading an image.
+ * A new image is written after this many `keep` operations, each of which brings many existing
+ * items into a new run's selection. Replaying one scans all items, so replaying this many takes
+ * about as long as loading an image.
  */
 const KEEPS_PER_IMAGE = 64;
-/** A roll is postponed after losing the race for its transaction number this many times. */
+/**
+ * A roll fails if another writer appends a transaction first. After this many failures, the roll is
+ * postponed.
+ */
 const MISSES_MAX = 3;
 const RETRY_MS = 5_000;
 
@@ -61,7 +66,10 @@ export class Compaction {
   #wantsRoll = false;
   #misses = 0;
   #notBeforeMs = Number.NEGATIVE_INFINITY;
-  /** The last transaction that two snapshots cover; 0 if nothing is known to need retiring. */
+  /**
+   * The segments up to this transaction number are covered by two snapshots, and can be retired. 0
+   * if there is nothing to retire.
+   */
   #covered = 0;
   #working: Promise<void> | null = null;
 
@@ -138,8 +146,9 @@ export class Compaction {
   }
 
   /**
-   * Estimates the job's size from this shard. Keys are digests, so the shards are about equally
-   * full.
+   * Whether the job has enough items that are not done for snapshots to compress them. The job's
+   * total is extrapolated from this shard, because items are spread evenly over the shards by their
+   * digests.
    */
   #isPacked({ items, shards }: ShardState): boolean {
     return items.notDone * shards >= (this.#context.packedItemsMin ?? PACKED_ITEMS_MIN);

@@ -7,9 +7,10 @@
  * Deltas are only a cache. A reader replays any range whose delta is missing, damaged or from a
  * different log.
  *
- * Range boundaries depend only on the log, so any writer can continue another's deltas. A `keep`
- * operation (a bulk reselection) also ends a range. That range gets no delta, because it would
- * contain every reselected item.
+ * A range ends when its transactions reach a size limit. The boundaries depend only on the log, so
+ * all writers compute the same ranges. A range also ends at a full snapshot, and at a `keep`
+ * operation, which brings many existing items into a new run's selection. Such a range gets no
+ * delta: the snapshot makes it redundant, or it would have to contain every reselected item.
  */
 import { sealedDigest } from '../../../base/records/envelope.ts';
 import { messageOf, isProgrammingError } from '../../../base/errors/errors.ts';
@@ -34,7 +35,10 @@ import type { LedgerContext, ReaderContext } from '../types.ts';
  * much takes under a second.
  */
 const UNCOVERED_BYTES_MAX = 2 * 1024 * 1024;
-/** With many shards, shorter ranges would create too many files. */
+/**
+ * The minimum size of a range. `UNCOVERED_BYTES_MAX` is divided among the shards, so a job with
+ * many shards would otherwise get too many small deltas.
+ */
 const RANGE_BYTES_MIN = 128 * 1024;
 /** Opening a transaction file costs about as much as replaying this many bytes. */
 const FILE_BYTES = 1024;

@@ -60,7 +60,10 @@ export interface ShardPosition {
   readonly selection: number;
   /** Whether every finished item was in `selection`. */
   readonly isAllCurrent: boolean;
-  /** Some item was awaiting a rerun, so its previous result may be restored later. */
+  /**
+   * True if an item was waiting for a rerun at this position. If a later run abandons that rerun,
+   * the item's previous result is restored, and that change must be reported.
+   */
   readonly hasReopened?: true;
 }
 
@@ -123,7 +126,7 @@ export class ShardFollower {
   readonly #priors = new Map<string, ItemState | undefined>();
   /** Each item's last completion record in the transactions read since the position. */
   readonly #endings = new Map<string, CompletionRecord>();
-  /** The numbers of those transactions. */
+  /** The numbers of the transactions that were applied individually since the saved position. */
   readonly #applied = new Set<number>();
   /**
    * Set if loading a snapshot may have skipped transactions after the saved position. `before` is
@@ -245,8 +248,9 @@ export class ShardFollower {
   }
 
   /**
-   * Attaches completion records to results that were restored when a new selection dropped their
-   * rerun. Those records precede the saved position.
+   * Attaches completion records to restored results. An item's old result is restored when a new
+   * selection abandons its pending rerun. The record of that result predates the saved position, so
+   * the earlier part of the log must be searched.
    */
   *#withEarlierEndings(changes: Iterable<ItemChange>): Generator<ItemChange> {
     const restored = new Map<string, EndedItem>();
@@ -292,9 +296,9 @@ export class ShardFollower {
       if (operation.kind === 'view' && (operation.selection ?? 0) > selection)
         for (const [item] of items.retained())
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
-      // For a bulk reselection (`keep`), save the items' prior states only if they come from a
-      // selection older than that of the saved position. Otherwise they were already selected at
-      // that position.
+      // A `keep` operation moves many items from the selection `operation.from` into the current
+      // one. Save their prior states only if they were unselected at the saved position, because
+      // otherwise there is no change to report.
       if (operation.kind === 'keep' && operation.from < this.#position.selection)
         for (const item of coveredKeys(items, operation))
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
@@ -369,8 +373,9 @@ export class ShardFollower {
     if (state.phase === 'withdrawn') return wasWithdrawn ? null : { kind: 'withdrawn', item };
     if (!isFinishedState(state))
       return isFinishedState(prior) || wasWithdrawn ? { kind: 'open', item } : null;
-    // Tokens alone are not enough: after an old result is restored, a failed attempt's token can be
-    // granted again.
+    // Report a new outcome if the lease token or the status has changed. Comparing tokens alone is
+    // not enough: restoring an old result also restores its token, so a later attempt can reuse the
+    // token of a failed one.
     if (
       prior?.grants !== state.grants ||
       !isFinishedState(prior) ||

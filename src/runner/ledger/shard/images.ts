@@ -50,9 +50,10 @@ export const loadImage = async (
   );
   if (!restored.ok || restored.state.number !== number) return null;
   const { state } = restored;
-  // Check that the image belongs to this log. If it coincides with a regular snapshot, it is enough
-  // that the transaction directory it names (`segment`) exists, because that name has a random
-  // part.
+  // Check that the image belongs to this log, normally by comparing the digest of its last
+  // transaction. If a regular snapshot was taken after the same transaction, the log continues in a
+  // new directory, `state.segment`. Finding that directory is then enough, because its name has a
+  // random part.
   const isOfLog =
     number === snapshot ? names.includes(state.segment) : isInLog(context, state, state);
   return isOfLog ? state : null;
@@ -72,7 +73,8 @@ export const writeImage = async (
     const bytes = await snapshots.inSlices(steps);
     await ports.directory.makeDirectory(layout.deltas(epoch, shard));
     await ports.directory.createOnce(path, bytes, { durable: false, maxBytes: SNAPSHOT_BYTES_MAX });
-    // An image with a higher number may be left from before the log was restored from a backup.
+    // Remove all other images, even those with a higher number, which can remain after the log is
+    // restored from a backup.
     for (const other of listImages(context, shard))
       if (other !== number) await ports.directory.remove(layout.image(epoch, shard, other));
   } catch (error) {

@@ -74,9 +74,10 @@ export class ShardReader {
   }
 
   /**
-   * Loads the shard's state up to the last visible transaction. With `isDeferred`, it only prepares
-   * an empty state, and the log is read when it is first needed. `shortLog` holds the transactions
-   * that `fetchShortLogs` prefetched.
+   * Loads the shard's state up to the last visible transaction. `origin` is the ID of the master
+   * that created the job. With `isDeferred`, this only prepares an empty state, and the log is read
+   * when it is first needed. `shortLog` holds all of the log's transactions, if the caller has
+   * prefetched them (`fetchShortLogs`).
    */
   async recover(
     origin: string,
@@ -258,11 +259,12 @@ export class ShardReader {
       }
       await ports.clock.sleep(nextPauseMs());
       if (bytes === null) await this.loadNewerSnapshot();
-      // The writer loop may have applied this number meanwhile.
+      // This master's writer (shard.ts) shares the state, and may have applied the transaction
+      // during the wait.
       if (this.state.number >= number) return;
       const ended = this.#context.ended();
       if (ended !== null) throw ended;
-      // On some clients only a fresh listing clears the cached absence of a name.
+      // Some file system clients cache a failed lookup until the directory is listed again.
       const directories = [layout.shard(epoch, shard), this.segmentPath];
       for (const directoryPath of directories) await listWithRetry(ports.directory, directoryPath);
     }

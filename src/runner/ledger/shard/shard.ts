@@ -43,12 +43,18 @@ import { FlockstepError } from '../../../base/errors/errors.ts';
 import { EVICTED_TEXT } from '../../../coordinator/members/rules/view-change.ts';
 import type { TransactionFiles } from './prefetch.ts';
 
-/** Writers take the lock for this long after they have seen another writer's transaction. */
+/**
+ * Each shard has an optional lock that makes competing writers take turns. After seeing another
+ * writer's transaction, a writer uses the lock for this long.
+ */
 const CONTENDED_MS = 2_000;
 /** When no other writer is visible, the lock is taken at most once per this many transactions. */
 const UNLOCKED_MAX = 8;
 
-/** A writer that loses this many races in a row waits for the lock again, even if it seems stuck. */
+/**
+ * When the lock's holder seems to have stalled, a writer stops waiting for the lock. It resumes
+ * waiting once other writers have taken its transaction number this many times in a row.
+ */
 const LOST_RACES_MAX = 3;
 
 /** The requests that decide the outcome of an attempt or item. */
@@ -96,8 +102,9 @@ export class ShardLog {
   #lostRaces = 0;
   #locked = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
   /**
-   * The transaction number being written, and the digest of whichever transaction has since been
-   * applied under it ('' if none).
+   * The transaction number that this master is trying to write. `digest` is '' until a transaction
+   * with that number is applied. It then holds that transaction's digest, which shows whether this
+   * master or another writer won.
    */
   #contested: { readonly number: number; digest: string } | null = null;
 
@@ -134,8 +141,8 @@ export class ShardLog {
   compact(isImporting = false): void {
     if (this.#context.halted()) return;
     const { pending, leased, committing } = this.state;
-    // Do not delay the end of a job with a snapshot. An input scan counts as activity, because it
-    // writes to the log even when all items are done.
+    // Start a snapshot only while there is still work, so that it does not delay the end of the
+    // job. An input scan counts as work, because it writes to the log even when all items are done.
     const isOpen = isImporting || pending.size + leased.size + committing.size > 0;
     if (isOpen && this.#compaction.requestRollIfDue(this.state)) this.wake();
     if (isOpen) this.#compaction.writeImageIfDue(this.state, isImporting);
@@ -222,9 +229,10 @@ export class ShardLog {
   }
 
   /**
-   * The lock provides only fairness, not safety. It is taken while other writers are visible, and
-   * also periodically when none are, because a slow writer that loses every race never appears in
-   * the log.
+   * Decides whether to take the lock for the next transaction. The lock provides only fairness, not
+   * safety. It is taken whenever the log shows recent transactions of other writers. It is also
+   * taken periodically without such evidence, to give a turn to any slow writer that has lost every
+   * race and so never appears in the log.
    */
   #shouldLock(): boolean {
     const now = this.#context.ports.clock.now();
@@ -325,8 +333,9 @@ export class ShardLog {
   }
 
   /**
-   * Appends the operation that ends the current segment, if the start number of the new one is
-   * still right.
+   * Appends the `roll` operation that switches to `segment`. It is omitted if the log has advanced
+   * since the directory was created, because the transaction number in the directory's name would
+   * then be wrong.
    */
   #withRoll(operations: Operation[], segment: string | null): Operation[] {
     const { number, view } = this.state;

@@ -57,7 +57,8 @@ export class Snapshots {
     const path = layout.shard(epoch, this.#shard);
     return withRetry(ports.directory, () => {
       const names = listEvenIfNew(ports.directory, path);
-      // On some clients only a listing of the parent clears the cached absence of a new shard.
+      // Some file system clients cache a failed lookup of a new shard's directory until its parent
+      // is listed again.
       if (names === null) ports.directory.listFresh(layout.ledger(epoch));
       return names;
     });

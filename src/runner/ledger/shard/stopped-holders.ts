@@ -1,6 +1,7 @@
 /**
  * Finds masters that were killed after being asked to stop, as when a scheduler preempts them.
- * Their items count as interrupted rather than lost [P-136].
+ * Their unfinished attempts are recorded as interruptions rather than as crashes of the master
+ * [P-136].
  */
 import { PeerRegister, pollQuietly } from '../../../coordinator/members/peers.ts';
 import { isStopAnnounced } from '../../../coordinator/members/rules/register.ts';

@@ -32,7 +32,10 @@ export const createTransaction = async (
   about: {
     readonly path: string;
     readonly bytes: Uint8Array;
-    /** The segment's directory. Listing it clears the client's cached absence of a name. */
+    /**
+     * The segment's directory. It is listed before a retry, to clear any failed lookup that the
+     * file system client has cached.
+     */
     readonly segmentPath: string;
     /**
      * Whether a transaction with this number has been applied in the meantime, from this writer or

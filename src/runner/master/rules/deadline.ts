@@ -46,8 +46,9 @@ export const measuringMs = (
   const usualMs = graceMs + MEASURING_MS;
   if (limit === null) return usualMs;
   const reserve = reserveMs(limit.totalMs);
-  // Allow some slack, because the stop may come from another master that started slightly earlier
-  // and so reached the same time limit first.
+  // Near the time limit, measuring may use the remaining time, except for the part needed to exit.
+  // The test for being near the limit is generous, because another master that started slightly
+  // earlier may reach its own limit first and stop this one.
   const isNearLimit = limit.leftMs <= reserve + usualMs;
   return isNearLimit ? Math.max(0, limit.leftMs - LEAVING_SHARE * reserve) : usualMs;
 };
@@ -63,7 +64,10 @@ export class DurationEstimate {
   readonly #limitMs: number;
   readonly #recent: number[] = [];
 
-  /** Ignores a command timeout that exceeds the available time, or no item would ever start. */
+  /**
+   * The command timeout serves as the initial estimate and as its upper bound. It is ignored unless
+   * it is shorter than the available time, `workMs`, because otherwise no item would ever start.
+   */
   constructor({ timeoutMs, workMs }: { readonly timeoutMs: number; readonly workMs: number }) {
     this.#limitMs = timeoutMs < workMs ? timeoutMs : 0;
   }

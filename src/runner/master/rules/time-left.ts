@@ -15,7 +15,7 @@ type Counters = Pick<LedgerCounts, 'done' | 'failed' | 'pending' | 'leased' | 's
  */
 const RECENT_ITEMS = 50;
 const RECENT_MS = 60_000;
-/** There is no estimate before both of these are reached. */
+/** There is no estimate until this many items have finished and this much time has passed. */
 const ITEMS_MIN = 3;
 const ELAPSED_MS_MIN = 5_000;
 
@@ -39,7 +39,10 @@ export class TimeLeft {
   /** One sample at the start, and one for each change in the number of finished items. */
   readonly #samples: Sample[] = [];
   #latest: Counters | null = null;
-  /** The number of leased items when items were last pending. */
+  /**
+   * How many items run at once, measured as the number of leased items. It is not updated once no
+   * items are pending, because workers then become idle.
+   */
   #concurrency = 1;
   /** When the last pending item was claimed; null while items are pending. */
   #emptyAtMs: number | null = null;
@@ -84,7 +87,7 @@ export class TimeLeft {
 
 const rounded = (value: number, step: number): number => step * Math.round(value / step);
 
-/** Rounds more coarsely as the estimate grows. */
+/** Formats the remaining time for display. Longer times are rounded more coarsely. */
 export const leftText = (ms: number): string => {
   const minutes = ms / 60_000;
   if (minutes < 1) return 'less than 1 min left';

@@ -1,11 +1,14 @@
 /**
- * A pure state machine for one master's import of inputs (input-import.ts). The master scans its
- * share of the inputs, waits for the other masters, scans all inputs a second time, and reports the
- * counts. It may inherit a dropped master's share at any point, so the steps can overlap and each
- * has its own field.
+ * A pure state machine for one master's import of inputs into the ledger (input-import.ts).
  *
- * Guarantee: the import stays open from the scan of a share to the end of the second scan, unless
- * it is stopped or a watched input is idle. A stopped import never waits for other masters.
+ * The masters divide the inputs into shares. Each master scans its share, waits for the others,
+ * scans all inputs a second time to find any that were missed, and reports the counts. It may
+ * inherit a dropped master's share at any point, so these steps can overlap, and the state tracks
+ * each in a separate field.
+ *
+ * Guarantee: from the start of the first scan to the end of the second, `isOpen` is true, which
+ * prevents the job from ending. The exceptions are an import that was stopped and a watched
+ * directory that is idle. A stopped import never waits for other masters.
  */
 import { check } from '../../../base/errors/assert.ts';
 import type { Share } from '../../../base/records/items/input-share.ts';
@@ -14,11 +17,21 @@ export interface ImportState {
   readonly phase: 'importing' | 'ended';
   /** The number of scans in progress. */
   readonly scans: number;
-  /** `idle` once a watched input has had nothing new for its idle time. */
+  /**
+   * With `--watch`, this becomes `idle` once the job has had no new inputs and no work for the
+   * configured idle time.
+   */
   readonly watch: 'active' | 'idle';
-  /** Set from the end of a scan that covered only a share until the second scan starts. */
+  /**
+   * The share that this master has finished scanning, while the second scan has yet to start.
+   * Otherwise null.
+   */
   readonly scannedShare: Share | null;
-  /** `counting` while the second scan waits for the names that other masters add. */
+  /**
+   * If the masters saw different sets of inputs, each adds the missing ones in its second scan.
+   * This is `counting` for a short time afterwards, while this master collects the names of the
+   * inputs that the others add, so that the total it reports includes them.
+   */
   readonly names: 'ignored' | 'counting';
   /** `due` until the number of inputs found has been reported to the user. */
   readonly report: 'made' | 'due';
@@ -42,7 +55,10 @@ export const NEW_IMPORT: ImportState = {
   report: 'made',
 };
 
-/** True if this master has scanned its share, and the second scan waits for the other masters. */
+/**
+ * True if this master has scanned its share, and must wait for the other masters to scan theirs
+ * before it starts the second scan.
+ */
 export const awaitsOthers = ({ phase, scans, scannedShare }: ImportState): boolean =>
   phase === 'importing' && scans === 0 && scannedShare !== null;
 

@@ -2,6 +2,10 @@
  * Compactly encodes the set of done items that an `add` request reuses (stored as `kept`). A
  * resumed Python script requests nearly all items of its previous run, so the request can list the
  * few exceptions instead of every key.
+ *
+ * Selections have increasing numbers, and each item records the number of the last selection that
+ * included it. A set consists of explicit `keys` and an optional `since` part, which means "all
+ * done items whose selection number is at least n, except these".
  */
 import type { ShardState } from '../../ledger/rules/ledger.ts';
 import { isSelected } from '../../ledger/rules/selection.ts';
@@ -22,10 +26,10 @@ const append = (lists: Map<number, string[]>, selection: number, item: string): 
 };
 
 /**
- * Encodes `keys` in the shorter of two forms: an explicit list, or "all items since selection n,
- * except these". Items in `named` need not be excluded, so the second form may cover them too. All
- * other items must be listed as exceptions, even unfinished ones, because they may be done by the
- * time the request is applied.
+ * Encodes `keys` with as few listed keys as possible, using a `since` part if that is shorter.
+ * `named` holds items that are selected anyway, so it is harmless if `since` covers them too. Any
+ * other unwanted item must be listed as an exception, even an unfinished one, because it may be
+ * done by the time the request is applied.
  */
 export const encodeReusedSet = (
   states: readonly ShardState[],
@@ -66,9 +70,13 @@ export const splitIntoExplicitSets = (keys: readonly string[]): ReusedSet[] =>
  */
 export interface AppliedSet extends ReusedSet {
   /**
-   * Returns true for a selection that a different script started after the request was stored. The
-   * `since` form does not cover items in such a selection. So that none are lost, that script first
-   * stores the covered items as an explicit list (frontends/executor/earlier-calls.ts).
+   * Returns true for a selection that a different script started after the request was stored.
+   * Items with that selection number are excluded from `since`, because they may belong only to the
+   * other script.
+   *
+   * This would also exclude the items that both scripts use. To preserve those, the other script
+   * stores the set's items as an explicit list before it starts its selection
+   * (frontends/executor/earlier-calls.ts).
    */
   readonly isForeign?: (selection: number) => boolean;
 }

@@ -26,8 +26,9 @@ export const isItemRequest = ({ kind }: SteeringRequest): boolean =>
   kind === 'cancel' || kind === 'add' || kind === 'retry';
 
 /**
- * The state before a job's first log entry. Stops carry over from the previous job, as does
- * `removal`, which coordinates with `gc`. Both apply to the masters of any job in the directory.
+ * The state before a job's first log entry. Successive jobs in one directory share the log. The
+ * fields that describe stop requests and file removal by `gc` (`removal`) are carried over from the
+ * previous job, because they apply to the masters of any job in the directory.
  */
 export const stateOfNewJob = (
   { lastStop, lastStopNow, stoppedSubmission, removal }: RequestState,
@@ -70,7 +71,10 @@ export const nextRequestState = (
 
 export type OpenedView = Pick<RequestState, 'creator' | 'view' | 'selection' | 'needs'>;
 
-/** The state once root has opened a view. Null if a later view has been opened. */
+/**
+ * Returns the state after the root master opens the view `opened`, or null if a later view has
+ * already been opened.
+ */
 export const stateOfView = (
   { retired: _, ...state }: RequestState,
   opened: OpenedView,

@@ -1,9 +1,10 @@
 /**
- * Root's queues of lock requests [P-265, P-266].
+ * Root's queues of requests for named locks, one queue per lock [P-265, P-266].
  *
- * A request gets its token when it enters a queue, and the lowest token of each queue holds the lock.
- * The tokens alone therefore determine the holder and the order of the waiters, so a new root can
- * rebuild the table from what the members report.
+ * A request gets a token, an ever-increasing number, when it enters a queue. The request with the
+ * lowest token in each queue holds the lock. The tokens alone therefore determine the holder and
+ * the order of the waiters, so a new root can rebuild the table from the tokens that the members
+ * report.
  */
 import type { LockReply } from '../../../../base/records/generated/lock-reply.ts';
 
@@ -25,7 +26,10 @@ interface MemberRequests {
   heldCount: number;
 }
 
-/** The size of each view's token range. The safe integers have room for nine million views. */
+/**
+ * Each view has its own range of tokens, starting at its view number times this constant. Tokens
+ * stay below `Number.MAX_SAFE_INTEGER` for about nine million views.
+ */
 export const TOKENS_PER_VIEW = 1_000_000_000;
 
 /**

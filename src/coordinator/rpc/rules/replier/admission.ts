@@ -2,13 +2,14 @@
  * Decides what the replier (the callee side of RPC) does with an incoming call. A call is a list of
  * steps, and normally starts with a header step that names its session, slot and sequence id.
  *
- * The checks run in a fixed order: file size, JSON syntax, schema and canonical integers, ONC RPC
- * fields, credential and signature, the sender's right to its endpoint name, position of the
+ * The checks run in a fixed order: file size, JSON syntax, schema and integer format, ONC RPC
+ * fields, credential and signature, the sender's right to the name it sends under, position of the
  * header, session, and finally the slot (slot-decision.ts).
  *
- * A refused call does not postpone the expiry of the caller's sessions. It changes its session only
- * if it uses a slot that is being removed [P-205]. A message that is not a call to this replier in
- * this job is never answered.
+ * A refused call does not postpone the expiry of the caller's sessions, and leaves its session
+ * unchanged. The exception is a call in a slot that is being removed because the session is
+ * shrinking: that refusal is recorded in the slot [P-205]. A message that is not a call to this
+ * replier in this job is never answered.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import {
@@ -60,8 +61,9 @@ import { parseJson } from '../../../../base/strings/json.ts';
 import { renewLease } from './leases.ts';
 
 /**
- * The maximum number of published refusals per sender that are not tied to a slot in one of its
- * sessions.
+ * The maximum number of stray refusals that may be published for one sender. A refusal is stray if
+ * its call does not name an existing slot in one of the sender's sessions. Other refusals need no
+ * limit, because each slot has at most one.
  */
 export const STRAY_REFUSALS_MAX = 8;
 
@@ -79,7 +81,10 @@ const noise = (state: ReplierState, reason: string): AdmissionDecision => {
   return { kind: 'noise', reason };
 };
 
-/** Counts a refusal that belongs to no slot. Returns false if its sender is at STRAY_REFUSALS_MAX. */
+/**
+ * Whether this refusal may be published. A stray refusal is allowed only while its sender is below
+ * STRAY_REFUSALS_MAX, and is then counted towards that limit.
+ */
 const allowRefusal = (
   state: ReplierState,
   mailName: MailName,
@@ -259,8 +264,9 @@ const admitInSession = (
       if (entry.record.dead) return refused(STATUS.DEADSESSION);
       renewLease(state, entry.record, nowMs);
       const run = beginRun(state, addressee, admitted.principal, call.steps.slice(1), header);
-      // Before an `outside` step starts, record a durable intent in the slot, so that crash
-      // recovery can detect that the step may have run.
+      // A procedure of effect class `outside` has external effects and must never run twice. Mark
+      // the slot as running before it starts, so that crash recovery can detect that it may have
+      // run.
       const isOutside = run.steps.some(({ step }) => state.rules.shape(step)?.effect === 'outside');
       if (isOutside) run.before = entry.slots[slot] ?? null;
       const intent = isOutside

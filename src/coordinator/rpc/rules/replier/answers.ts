@@ -1,6 +1,8 @@
 /**
- * Builds RPC replies and refusals. The slot limits in a reply's header are always current, even
- * when its body is replayed from the reply cache.
+ * Builds the answers to RPC calls: replies and refusals. An answer has a header, which identifies
+ * the session and slot and states how many slots the caller may use, and a body with the results.
+ * The header is always built afresh, so its limits are current even when the body comes from the
+ * reply cache.
  */
 import {
   PROGRAM_VERSION,

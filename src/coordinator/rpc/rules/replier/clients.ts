@@ -1,7 +1,9 @@
 /**
- * Helpers for the callee side of RPC, where a client is a registered caller that expires unless it
- * renews its lease. They are used for that expiry and by the control steps, the built-in RPCs that
- * register clients and create or destroy their sessions.
+ * Helpers for removing RPC clients and sessions on the callee side. Here, a client is a registered
+ * caller, which expires unless it renews its lease.
+ *
+ * The helpers are shared by the expiry code (leases.ts) and the control steps (control-steps.ts),
+ * the built-in RPCs that register clients and create or destroy their sessions.
  */
 import { sortedText, type Principal, type StepResult, type CallStep } from '../envelope.ts';
 import { sessionsOf, type GoneSession, type ReplierState } from './state.ts';

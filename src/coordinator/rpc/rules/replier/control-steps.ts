@@ -1,10 +1,11 @@
 /**
- * The built-in RPC steps that create and destroy clients (registered callers) and their sessions.
- * They follow NFSv4.1's EXCHANGE_ID, CREATE_SESSION, DESTROY_SESSION and DESTROY_CLIENTID (RFC
- * 8881, sections 18.35 to 18.37 and 18.50).
+ * The built-in RPC operations (steps) that create and destroy clients (registered callers) and
+ * their sessions. They follow NFSv4.1's EXCHANGE_ID, CREATE_SESSION, DESTROY_SESSION and
+ * DESTROY_CLIENTID (RFC 8881, sections 18.35 to 18.37 and 18.50).
  *
- * Each step returns all its changes as one list. Client and session ids are never reused, because
- * they combine a counter with the journal generation (`life`), which changes at every restart.
+ * Each step returns its changes to the callee's table as one list, to be committed together. Client
+ * and session ids are never reused, because they combine a counter with a generation number
+ * (`life`) that changes whenever the callee restarts.
  */
 import { succeeded } from './answers.ts';
 import { createSession } from './create-session.ts';
@@ -80,7 +81,10 @@ const holdsState = (state: ReplierState, { clientId }: ClientRecord, nowMs: numb
   sessionsOf(state, clientId).length > 0 &&
   (idleMs(state, clientId, nowMs) <= state.rules.leaseMs || isClientBusy(state, clientId));
 
-/** Implements the nine cases of RFC 8881, section 18.35.4. */
+/**
+ * Registers a caller as a client, or returns its existing client id. Implements the nine cases of
+ * RFC 8881, section 18.35.4.
+ */
 const exchangeId = (
   state: ReplierState,
   run: RequestRun,

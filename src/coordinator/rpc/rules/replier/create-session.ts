@@ -1,10 +1,12 @@
 /**
- * Implements NFSv4.1's CREATE_SESSION in its four phases: find the client (the registered caller),
- * check the sequence id, confirm the client, and create the session. Each client has a dedicated
- * slot that deduplicates these requests.
+ * Creates an RPC session, following the four phases of NFSv4.1's CREATE_SESSION: (1) find the
+ * client (the registered caller), (2) check the sequence id, (3) confirm the client's registration,
+ * and (4) create the session.
  *
- * A stale client id, invalid arguments, a misordered sequence id and DELAY leave that slot
- * unchanged. Every other outcome advances it and is cached, in the same commit as the changes to
+ * So that a retry does not create a second session, each client has a dedicated slot that stores
+ * the sequence id and reply of its last such request. The slot is unchanged if the request fails
+ * because of a stale client id, invalid arguments or a misordered sequence id, or with DELAY ("try
+ * again later"). Every other outcome is stored in the slot, in the same commit as the changes to
  * the client and the session.
  */
 import { hash } from 'node:crypto';
@@ -56,8 +58,8 @@ const CREATION_LIMITS = {
 } as const;
 
 /**
- * The digest that identifies retries of a CREATE_SESSION. It excludes the principal (RFC 8881,
- * section 18.36.4, phase 2).
+ * The digest that identifies retries of a CREATE_SESSION. It covers the arguments but not the
+ * caller's identity (RFC 8881, section 18.36.4, phase 2).
  */
 const creationDigestOf = (args: object): string =>
   hash('sha256', `flockstep-call-creation-v1\0${sortedText(args)}`, 'hex');
@@ -88,8 +90,9 @@ interface Created extends Ended {
 }
 
 /**
- * Phase 4. Returns null if the client has no room for a session. The sessions in `leaving` end in
- * the same commit.
+ * Phase 4: creates the session. If the client has reached its session limit, evicts an idle
+ * session, or returns null if all are busy. `leaving` lists the sessions that the same commit will
+ * end, whose slots therefore count as free.
  */
 const create = (
   state: ReplierState,

@@ -42,7 +42,10 @@ import type { CallTableChange } from './table.ts';
 import type { ControlStepOutcome } from './clients.ts';
 import { renewLease } from './leases.ts';
 
-/** Space reserved in the body while steps remain, so that the next step's refusal always fits. */
+/**
+ * Space reserved in the reply's body while steps remain, so that there is always room to report
+ * that the next step failed.
+ */
 const REFUSED_STEP_BYTES = 160;
 const TEXT_MAX = 512;
 const EMPTY_BODY_BYTES = bodyText({ status: STATUS.OK, results: [] }).length;
@@ -83,7 +86,8 @@ export const beginRun = (
     isDeciding: false,
     isOutside: false,
     before: null,
-    // V8 builds a large literal much more slowly if it begins with a spread.
+    // Keep the spread last: V8 builds a large object literal much more slowly if it begins with
+    // one.
     ...addressee,
   };
   if (run.address !== null) liveSession(state, run.address.session).runs.set(run.address.slot, run);
@@ -123,7 +127,8 @@ const bytesOf = (stepResult: StepResult): number => Buffer.byteLength(JSON.strin
 const addResult = (state: ReplierState, run: RequestRun, added: StepResult): boolean => {
   const room = roomFor(state, run);
   const separator = run.results.length === 0 ? 0 : 1;
-  // The body's status equals that of its last step, so count those digits too.
+  // The reply's body repeats the status code of its last step, so count that code's digits a second
+  // time.
   const bytes = run.bytes + separator + bytesOf(added) + String(added.status).length - 1;
   const fits = bytes <= room.bytes;
   const stepResult = fits ? added : result(added.step, room.status);
@@ -202,7 +207,8 @@ export const feed = (
     result: outcome.result ?? null,
     text: outcome.ok ? '' : plainText(outcome.text),
   });
-  // If the result does not fit into the reply, drop the effect too. An `outside` effect has already
+  // If the result does not fit into the reply, the step is reported as failed, so its effect must
+  // not be committed. This cannot undo the effect of an `outside` procedure, which has already
   // happened.
   if (!fits || effect === null) return;
   const { procedure, mark } = step;
@@ -289,6 +295,9 @@ export const markInDoubt = (state: ReplierState, run: RequestRun): ReplierAnswer
   return inDoubt(state, run, run.address, changes);
 };
 
-/** Records that the `marked` effect with this mark has been applied. */
+/**
+ * Records that the effect of a `marked` procedure has been applied. `mark` is the unique id of the
+ * step that produced it.
+ */
 export const recordApplied = (state: ReplierState, mark: string): readonly CallTableChange[] =>
   applyAndCollect(state, [{ kind: 'applied', mark }]);

@@ -58,7 +58,8 @@ export const scopeOfChanges = (changes: readonly CallTableChange[]): LineScope =
       case 'effect':
         procedures.add(change.procedure);
         break;
-      // `marked` effects are stored and checked elsewhere, so they are not part of the scope.
+      // These changes track the external effects of `marked` procedures. Such effects are stored
+      // and checked outside the journal, so they are not part of the scope.
       case 'pending':
       case 'applied':
         break;
@@ -86,8 +87,8 @@ export const commitLine = (
 };
 
 /**
- * Serializes the whole table. Every durable field must be included, because compaction keeps
- * nothing else.
+ * Serializes the whole table. Every durable field must be included, because compaction replaces the
+ * entire journal with this line.
  */
 export const snapshotLine = (before: JournalPosition, table: CallTable): JournalLine => {
   const position = { number: before.number + 1, scope: EMPTY_SCOPE };

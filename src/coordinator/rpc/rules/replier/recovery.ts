@@ -1,17 +1,18 @@
 /**
- * Rebuilds an RPC callee's table of clients (registered callers) and sessions from its journal
- * [P-216]. A line is either a commit or a snapshot of the whole table. Each commit records its
- * scope: the clients, sessions and procedures that it changes. It also repeats the scope of the
- * previous line.
+ * Rebuilds an RPC callee's table of clients (registered callers) and sessions by replaying its
+ * journal [P-216]. A line is either a commit or a snapshot of the whole table. Each commit records
+ * its scope: the clients, sessions and procedures that it changes. It also repeats the scope of the
+ * previous line, so the scope of a damaged line can usually be read from the next.
  *
- * The result is the table after all committed lines. Sessions and clients that a damaged line
- * touched are dropped, and listed in the report. A last line without a newline was not committed.
- * Recovery fails if a damaged line changed a procedure's state or its scope is unknown, because it
- * would otherwise continue from a state that never existed. A damaged snapshot is harmless as long
- * as the lines that it replaced still exist.
- *
- * Only a line at the end of the journal can be a torn write that was never acknowledged. If such a
- * line is entirely unreadable, all sessions are dropped and the procedures' states are retained.
+ * Damage is handled as follows:
+ * - A last line without a newline was never committed, and is ignored.
+ * - The sessions and clients that a damaged line changed are dropped, and listed in the report.
+ * - Recovery fails if a damaged line changed a procedure's state, or if its scope is unknown.
+ *   Continuing could produce a state that never existed.
+ * - An unknown scope is tolerated at the very end of the journal, because a line there may be an
+ *   interrupted write that was never acknowledged. All clients and sessions are then dropped, and
+ *   the procedures' states are retained.
+ * - A damaged snapshot is harmless as long as the lines that it replaced still exist.
  */
 import { parseSealedRecord } from '../../../../base/records/envelope.ts';
 import { CALL_COMMIT, type CallCommit } from '../../../../base/records/generated/call-commit.ts';
@@ -124,8 +125,9 @@ const isTexts = (value: unknown): value is string[] =>
 const sameScope = (a: LineScope, b: LineScope): boolean => JSON.stringify(a) === JSON.stringify(b);
 
 /**
- * Reads the number and scope of a damaged line. They are trusted only if the scope matches the
- * changes, because damage in one spot cannot alter both consistently.
+ * Reads the number and scope of a damaged line, ignoring its digest. Returns null unless the
+ * recorded scope equals the scope computed from the line's changes. If they agree, the scope can be
+ * trusted, because damage in one spot cannot alter both consistently.
  */
 const readLeniently = (text: string): JournalPosition | null => {
   const line = (parseJson(text) ?? {}) as {
@@ -275,8 +277,8 @@ class JournalReplay {
     this.damaged.push(...this.gap);
     for (const [index, { line, text }] of this.gap.entries()) {
       if (text.startsWith(SNAPSHOT_HEAD)) {
-        // A snapshot that directly follows the lines already read held the same state, so nothing
-        // is lost.
+        // If the damaged snapshot directly follows the lines already replayed, it only summarized
+        // them, so nothing is lost.
         if (this.position.number > 0 && numberOf(text) === this.position.number + index + 1)
           continue;
         return `line ${line} is a damaged snapshot, and the entries that it replaced no longer exist`;
@@ -342,10 +344,11 @@ export const recover = (input: JournalContents, options: RecoveryOptions): Journ
   new JournalReplay(options).recover(input);
 
 /**
- * Builds the callee's state from a recovered table. A slot that is still `running` may have
- * performed an `outside` effect. It is marked as in doubt, so that the request never reruns, and
- * its session as dead, so that it accepts no new requests. `changes` must be durable before any
- * call is read.
+ * Builds the callee's state from a recovered table. A slot that is still `running` belongs to an
+ * interrupted call of an `outside` procedure, whose external effect may or may not have happened.
+ * The slot is marked as in doubt, so that the request never reruns, and its session as dead, so
+ * that it accepts no new requests. The returned `changes` must be made durable before any call is
+ * read.
  */
 export const restarted = (
   table: CallTable,

@@ -28,8 +28,9 @@ const slotsInUse = (state: ReplierState, except: readonly string[] = []): number
 };
 
 /**
- * Releases the cached replies above a slot. Running and in-doubt slots are left alone, because
- * their `outside` effects may have started.
+ * Discards the cached replies of all slots numbered higher than `above`. Slots in the state
+ * `running` or `in-doubt` are left alone: their requests may have had external effects, and the
+ * slot must keep recording that.
  */
 const retire = ({ record: { session }, slots }: SessionEntry, above: number): CallTableChange[] =>
   slots.flatMap((record, slot): CallTableChange[] =>
@@ -47,8 +48,9 @@ const withTarget = (record: SessionRecord, target: number): SessionRecord => ({
 });
 
 /**
- * The changes to a session after one of its requests has executed: applies a limit that the request
- * acknowledged, or else grows the session if it is full.
+ * Computes how to resize a session after one of its requests has executed. If the request
+ * acknowledges a new target, that target becomes the enforced limit. Otherwise, if the request used
+ * the highest allowed slot, the session grows.
  */
 export const afterUse = (
   state: ReplierState,
@@ -98,8 +100,9 @@ export const enforce = (state: ReplierState, session: string): readonly CallTabl
 };
 
 /**
- * Grants a new session as many slots as the budget allows, and at least one. If that is fewer than
- * requested, lowers the targets of the sessions that exceed their fair share.
+ * Decides how many slots a new session gets: as many as the budget shared by all sessions allows,
+ * and at least one. If that is fewer than requested, lowers the targets of the sessions that exceed
+ * an equal share. The sessions in `leaving` are about to end, and are not counted.
  */
 export const grantSlots = (
   state: ReplierState,

@@ -4,9 +4,9 @@
  * Implements RFC 8881, section 18.46, as a pure function with a fixed order of checks [P-201]. Also
  * used for the dedicated slot that deduplicates session creation.
  *
- * Only the decisions `new` and `retired` (the slot is taken out of use) carry an updated slot
- * record, so no other refusal can change a slot. No decision depends on a transaction id (xid), a
- * time, a name, or on which of two sequence ids is greater.
+ * Only two decisions change the slot: `new`, and `retired`, which takes the slot out of use when
+ * the session shrinks. No decision depends on the time, or on the request's transaction id (xid) or
+ * file name. Sequence ids are compared only for equality, because they wrap around.
  */
 import { STATUS, type RpcStatus } from '../status.ts';
 import { SEQUENCE_BEFORE_FIRST, successor } from '../sequence.ts';
@@ -75,7 +75,10 @@ export type SlotDecision =
   | { readonly kind: 'new'; readonly next: SlotRecord }
   /** Replay the cached body. */
   | { readonly kind: 'replay'; readonly body: string }
-  /** Accept the header, and answer the first step with RETRY_UNCACHED_REP. */
+  /**
+   * The request was already executed, but its reply was not cached. Accept the header, and answer
+   * the first step with RETRY_UNCACHED_REP.
+   */
   | { readonly kind: 'uncached' }
   /** The original request is still executing: do not answer. */
   | { readonly kind: 'running' }
@@ -107,7 +110,8 @@ const evaluateRetry = (record: SlotRecord, request: SlotRequest): SlotDecision =
     case 'in-doubt':
       return { kind: 'in-doubt' };
     case 'free':
-      // The slot was retired after the caller had confirmed the reply.
+      // The slot was retired, which happens only after the caller has received the reply. This
+      // request is therefore a stale duplicate.
       return refused(STATUS.SEQ_MISORDERED);
   }
 };
@@ -132,7 +136,9 @@ export const evaluateSlotRequest = (
   if (record.state === 'running') return refused(STATUS.SEQ_MISORDERED);
   if (record.state === 'in-doubt') return { kind: 'in-doubt' };
   if (request.slot > limits.enforcedHighest) {
-    // The next sequence id proves that the last reply arrived, so the slot can be retired.
+    // The session has shrunk and no longer includes this slot. The caller has moved on to the next
+    // sequence id, which proves that it received the last reply, so the cached copy can be
+    // discarded.
     if (record.state === 'free') return refused(STATUS.BADSLOT);
     return { kind: 'retired', next: { ...record, state: 'free', body: '' } };
   }

@@ -1,13 +1,17 @@
 /**
  * The state of a replier (the callee side of RPC), and the types shared by the files in this
- * directory. As in NFSv4.1, a client is a registered caller, which holds a lease and has sessions.
+ * directory. As in NFSv4.1, a client is a registered caller. It has sessions, which expire unless
+ * it renews its lease. `journal`, `marked` and `outside` are the effect classes of procedures
+ * (docs/reference/calls.md#effect-classes).
  *
- * The functions in this directory modify the state in place. They are deterministic: time,
- * randomness and the results of procedures are passed as arguments. Their driver,
- * coordinator/rpc/replier.ts, must follow these rules:
+ * The functions in this directory modify the state in place, and return the changes that must be
+ * written to the journal, the replier's durable log. They are deterministic: time, randomness and
+ * the results of procedures are passed as arguments. Their driver, coordinator/rpc/replier.ts, must
+ * follow these rules:
  *
- * - Publish an answer only when its changes and those of all earlier answers are durable, in order.
- *   Even an answer without changes may replay the result of an earlier one.
+ * - Publish an answer only when its changes and those of all earlier answers are durable. This
+ *   applies even to an answer without changes, because it may repeat a cached result that is not
+ *   yet durable.
  * - Commit the changes of one answer atomically. If that fails, discard the state and recover it
  *   from the journal.
  * - Apply `marked` effects (`table.pending`) after their commit and before their answer.
@@ -123,17 +127,24 @@ export interface RequestRun extends Addressee {
    */
   readonly steps: readonly CallStep[];
   readonly results: StepResult[];
-  /** The changes so far. They are already applied to the table, and are committed with the slot. */
+  /**
+   * The changes that this request has made so far. They are already applied to the table, and are
+   * committed together with the reply when the request finishes.
+   */
   readonly changes: CallTableChange[];
-  /** The `marked` effects, which enter the table only with the commit. */
+  /**
+   * The effects that `marked` steps have prepared. Unlike `changes`, they are not added to the
+   * table until the request finishes.
+   */
   readonly prepared: CallTableChange[];
   readonly gone: GoneSession[];
   /** The size of the reply's body so far. */
   bytes: number;
   hasEnded: boolean;
   /**
-   * True once a `journal` or session control step has run. No asynchronous step may then follow
-   * before the commit.
+   * True once a `journal` step or a step that manages sessions has run. These modify the table
+   * immediately, so the request must then finish synchronously, before other requests can see its
+   * uncommitted changes.
    */
   isDeciding: boolean;
   /** An `outside` step has begun. */
@@ -178,7 +189,9 @@ export type AdmissionDecision =
   | { readonly kind: 'silent'; readonly reason: string }
   | { readonly kind: 'answer'; readonly answer: ReplierAnswer; readonly isCached?: boolean }
   /**
-   * Run the steps with `nextStep`. Any changes in `intent` must be durable before the first step.
+   * Execute the request, using `nextStep` in execution.ts. If it has an `outside` step, `intent`
+   * holds the change that marks its slot as running, which must be durable before the first step
+   * starts.
    */
   | {
       readonly kind: 'execute';
@@ -224,8 +237,8 @@ export const liveSession = (state: ReplierState, session: string): LiveSession =
 };
 
 /**
- * Applies changes to the table, and returns those that must be made durable. Changes to a session
- * that is not persistent need not be, but effects always must.
+ * Applies changes to the table, and returns those that must be written to the journal, if there is
+ * one. That includes all changes except those to non-persistent sessions and their slots.
  */
 export const applyAndCollect = (
   state: ReplierState,
@@ -255,10 +268,16 @@ export const sessionsOf = (state: ReplierState, clientId: string): string[] =>
     .filter(({ record }) => record.clientId === clientId)
     .map(({ record }) => record.session);
 
-/** Whether a `marked` effect of a session, or of the request with this name, is committed but not yet applied. */
+/**
+ * Whether a `marked` effect is committed but not yet applied. `name` is either a session id, to
+ * check all of that session's requests, or the message name of one request.
+ */
 export const isApplyingFor = ({ table: { pending } }: ReplierState, name: string): boolean =>
   pending.size > 0 && [...pending.keys()].some((mark) => mark.startsWith(`${name}.`));
 
-/** Whether one of the session's requests is executing. If so, only a forced destroy may end it. */
+/**
+ * Whether one of the session's requests is executing, or has an effect that is still being applied.
+ * Such a session must not expire or be evicted.
+ */
 export const hasRuns = (state: ReplierState, session: string): boolean =>
   (state.live.get(session)?.runs.size ?? 0) > 0 || isApplyingFor(state, session);

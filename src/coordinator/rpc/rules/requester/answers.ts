@@ -4,16 +4,19 @@
  *
  * A call gets the outcome `refused` only if no copy of it, however delayed, was or ever will be
  * executed [P-223]. That is certain in four cases:
- * - It exceeds a size or count limit, since these never grow.
+ * - It exceeds one of the session's size or count limits, which never grow.
  * - Another request has used its sequence id.
  * - The answer is DEADSESSION: the slot shows that the call has not run, and the session will never
  *   accept new calls.
  * - It failed a check that precedes the session checks, such as authentication, and the callee has
  *   not restarted since the call was sent.
  *
- * DELAY is retried, and BADSLOT is retried for a limited time. SEQ_MISORDERED triggers a probe: a
- * request with only a header. BADSESSION gives `unknown`, because the call may have been executed
- * before the callee lost the session.
+ * Other errors are handled as follows:
+ * - DELAY ("try again later") is retried, and BADSLOT is retried for a limited time.
+ * - SEQ_MISORDERED (unexpected sequence id) triggers a probe: a request with the same sequence id
+ *   but no steps, which tests whether the callee accepts that id.
+ * - BADSESSION gives `unknown`, because the call may have been executed before the callee lost the
+ *   session.
  */
 import type { EnvelopeText } from '../../../../base/ports/mail.ts';
 import { bodyFor, matchAnswer, parseAnswer, type AnswerMatch } from './match.ts';
@@ -147,9 +150,9 @@ const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: 
   if (name.startsWith('PROG_'))
     return loseSession(work, 'PROG_UNAVAIL', `the peer answered ${name}`);
   if (name === 'SYSTEM_ERR') return backOff(work, out);
-  // `life` changes whenever the callee restarts. Between restarts, the callee always treats the
-  // same request the same way, so no copy of this call has run. If it has restarted, it may have
-  // executed the call before the restart.
+  // `life` changes whenever the callee restarts. If it is unchanged, the callee has refused every
+  // copy of this call in the same way, so the call has not run. Otherwise, an earlier copy may have
+  // been executed before the restart.
   if (life === out.life) refuse(work, out, name);
   else settleUnknown(work, out, `the peer answered ${name}`);
   release(work, out, false);
@@ -164,7 +167,8 @@ const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {
   // During a probe, the answer to the original call may still arrive.
   const former = matchAnswer(reply, out, out.original.sent);
   if (former !== 'fits') return match;
-  // Ignore anything but success: it is the same refusal that triggered the probe.
+  // Accept an answer to the original call only if it is a success. A refusal is just a repeat of
+  // the one that triggered the probe.
   return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 

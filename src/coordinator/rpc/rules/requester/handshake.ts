@@ -1,16 +1,18 @@
 /**
- * The caller's side of the NFSv4.1-style session handshake: exchange-id, create-session and
- * destroy-session. These requests, called openings, are sent outside any session. Only one is
- * outstanding at a time, and it is retransmitted unchanged until it is answered.
+ * The caller's side of the NFSv4.1-style session handshake. EXCHANGE_ID registers the caller as a
+ * client of the peer and returns a client id. CREATE_SESSION opens a session for that client, and
+ * DESTROY_SESSION closes it. These requests, called openings, are sent outside any session. Only
+ * one is outstanding at a time, and it is retransmitted unchanged until it is answered.
  *
- * After losing a session, the caller sends CREATE_SESSION with its known client id. On
- * STALE_CLIENTID it sends EXCHANGE_ID, then CREATE_SESSION again. The sequence id of CREATE_SESSION
- * advances on every answer except DELAY and STALE_CLIENTID. If the two sides still disagree on it,
- * the caller picks a new verifier (a random instance id), so that the peer registers it as a new
- * client.
+ * After losing a session, the caller sends CREATE_SESSION with its known client id. If the peer has
+ * forgotten that id (STALE_CLIENTID), the caller sends EXCHANGE_ID, then CREATE_SESSION again.
  *
- * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls get the
- * outcome `refused`, because they were never sent.
+ * CREATE_SESSION has its own sequence id, which advances on every answer except DELAY ("try again
+ * later") and STALE_CLIENTID. If the two sides may disagree on that sequence id, the caller picks a
+ * new verifier (a random instance id), so that the peer registers it as a new client.
+ *
+ * Failed attempts are retried with backoff. After `attemptsMax` of them, the queued calls that were
+ * never sent get the outcome `refused`.
  */
 import { check } from '../../../../base/errors/assert.ts';
 import { mailNameText, type UnsealedReply } from '../envelope.ts';
@@ -108,7 +110,8 @@ export const noteAttempt = (work: Transition, status: string, text: string): voi
 };
 
 const backOffOpening = (work: Transition, opening: Opening): void => {
-  // This DELAY was already handled; the peer has not withdrawn it yet.
+  // A retry is already scheduled. An answer stays visible until the peer removes it, so the same
+  // one can be read more than once.
   if (opening.isBackingOff) return;
   work.withdraw(opening.name);
   const retryAt = work.backOff(opening.retries);
@@ -168,8 +171,8 @@ const takeCreated = (work: Transition, status: number, result: unknown): void =>
   work.set({ client: { ...client, sequence: successor(client.sequence) } });
   if (status === STATUS.OK && isResultCreateSession(result) && result.sequence === client.sequence)
     return startSession(work, result);
-  // It is unknown whether the peer advanced its sequence id. A new verifier starts over with a new
-  // client.
+  // The session was not created, and it is unknown which CREATE_SESSION sequence id the peer now
+  // expects. Pick a new verifier, to register again as a new client.
   work.freshVerifier();
   fail(work, status === STATUS.OK ? STATUS.SEQ_MISORDERED : status);
 };

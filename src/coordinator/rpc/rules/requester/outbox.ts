@@ -112,7 +112,8 @@ const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
   const used = fold.sequences[line.slot];
   if (used === undefined) return 'the call uses a session slot that was never granted';
   const before = fold.out.get(line.slot)?.sequence;
-  // The `settled` line may be missing, but the slot's next sequence id implies it.
+  // If this call has the sequence id after that of the slot's outstanding call, the earlier call
+  // must have finished, even though its `settled` line is missing.
   if (before !== undefined && line.sequence === successor(before))
     fold.sequences[line.slot] = before;
   else if (line.sequence !== successor(used))
@@ -142,7 +143,8 @@ const foldLine = (fold: Fold, text: string): string | null => {
   if (posted.ok) return foldPosted(fold, posted.value);
   const settled = parseSealedRecord(text, CALL_OUTBOX_SETTLED);
   if (!settled.ok) {
-    // Report the reason from the schema that the line claims to have.
+    // The line failed to parse as all three kinds. Report the error for the kind that its `schema`
+    // field names, because the other two errors are just "unknown format".
     const reasons = [session.reason, posted.reason, settled.reason];
     return reasons.find((reason) => !isUnknownFormat(reason)) ?? settled.reason;
   }

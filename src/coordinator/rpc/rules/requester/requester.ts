@@ -101,8 +101,9 @@ const passTime = (work: Transition): void => {
 
 const takeConflict = (work: Transition, name: string): void => {
   if (work.state.opening?.name === name) {
-    // Handshake requests have random names, so a conflict means that another process is writing as
-    // this endpoint.
+    // Different content already exists under this request's name. Handshake requests have random
+    // names, so this is no accident: another process is sending messages under this caller's
+    // identity.
     endOpening(work);
     return noteAttempt(work, 'CONFLICT', `a different call file already has the name ${name}`);
   }
@@ -134,8 +135,9 @@ const dispatch = (work: Transition): void => {
     const free = lowestFree(session);
     if (free < 0) return;
     if (!isTrusted(work, session)) {
-      // Probe an idle session with an empty request first. If the peer has dropped the session, a
-      // real call would get the outcome `unknown`.
+      // The session has been idle for so long that the peer may have dropped it. Test it with an
+      // empty request first, because a real call sent in a dropped session would get the outcome
+      // `unknown`.
       if (session.slots.every(({ out }) => out?.call !== null)) sendNew(work, free, null);
       return;
     }

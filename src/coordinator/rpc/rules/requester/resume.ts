@@ -40,7 +40,8 @@ const pendingCallOf = (id: number, steps: readonly CallStep[]): PendingCall | nu
         cacheThis: true,
         deadlineAt: Infinity,
         notBefore: 0,
-        // The call was never sent in any other session.
+        // This flag means that the call may have run in an earlier, lost session. A resumed call
+        // continues in the session in which it was recorded.
         mayHaveRun: false,
       };
 

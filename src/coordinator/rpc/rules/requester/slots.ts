@@ -86,7 +86,10 @@ const headerStep = (
   },
 });
 
-/** Whether a header would acknowledge new limits, which requires that no slot above the target is in use. */
+/**
+ * Whether the peer has announced new limits that the next request can acknowledge. They can be
+ * acknowledged only once no slot above the target is in use.
+ */
 const isReportDue = (session: RequesterSession): boolean =>
   session.reportedGeneration !== session.resizeGeneration &&
   highestOut(session) <= session.targetHighest;
@@ -135,7 +138,8 @@ export const sendNew = (
 
 /** Withdraws a request, to post the same bytes again after a backoff. */
 export const backOff = (work: Transition, out: Outstanding): void => {
-  // This refusal was already handled; the peer has not withdrawn it yet.
+  // A retry is already scheduled. A refusal stays visible until the peer removes it, so the same
+  // one can be read more than once.
   if (out.isBackingOff) return;
   work.withdraw(out.name);
   const retryAt = work.backOff(out.retries);
@@ -143,8 +147,8 @@ export const backOff = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Retries the same steps and sequence id after a backoff, with the current highest slot in the
- * header.
+ * Like `backOff`, but rebuilds the header first, so that it reports the highest slot now in use.
+ * The call and its sequence id are unchanged.
  */
 export const backOffWithNewHeader = (work: Transition, out: Outstanding): void => {
   const step = headerStep(work.session, out, out.call?.cacheThis);

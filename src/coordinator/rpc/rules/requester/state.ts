@@ -96,7 +96,11 @@ export interface PendingCall {
   readonly id: number;
   /** The remaining steps, without a header. */
   readonly steps: readonly CallStep[];
-  /** The results of the steps that completed under earlier sequence ids. */
+  /**
+   * The results of the steps that have already completed. If the peer postpones a step with DELAY
+   * ("try again later"), the remaining steps are sent as a new request, and the results so far are
+   * collected here.
+   */
   readonly results: readonly StepResult[];
   /** The call is safe to execute twice, so it may be resent in another session. */
   readonly guarded: boolean;
@@ -137,8 +141,8 @@ export interface Outstanding extends Unanswered, SlotAddress {
   /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
   readonly abandoned: boolean;
   /**
-   * The peer's journal generation, as known when the request was first sent. It changes when the
-   * peer restarts.
+   * The peer's generation number, as known when the request was first sent. The number changes
+   * whenever the peer restarts, so comparing it with the answer's reveals a restart in between.
    */
   readonly life: number;
   /** The original request, while a probe has taken its place. */
@@ -161,8 +165,9 @@ export interface RequesterSession {
   readonly targetHighest: number;
   readonly resizeGeneration: number;
   /**
-   * The latest resize of the slot table (`resizeGeneration`) that this requester has acknowledged
-   * while using no slot above `targetHighest`.
+   * The latest `resizeGeneration` that this requester has acknowledged. The peer increments that
+   * number whenever it changes `targetHighest`, the highest slot to use. The requester acknowledges
+   * the change once it has stopped using all higher slots.
    */
   readonly reportedGeneration: number;
   /** When the peer last accepted one of the session's headers. */
@@ -207,7 +212,7 @@ export interface RequesterState {
   readonly opening: Opening | null;
   readonly openAt: number;
   readonly attempts: number;
-  /** The peer's highest journal generation seen in any answer. */
+  /** The peer's highest generation number seen in any answer. It changes when the peer restarts. */
   readonly life: number;
   readonly queue: readonly PendingCall[];
   /** A lower bound on the deadlines in `queue`. */

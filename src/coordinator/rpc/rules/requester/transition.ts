@@ -136,7 +136,10 @@ export const sealSteps = (
   return { text: sealCall(call), sent: { xid, workDigest } };
 };
 
-/** The name of the RPC layer's refusal, or null if it accepted the call. */
+/**
+ * The name of the ONC RPC error in a reply, such as AUTH_ERROR or PROG_MISMATCH, or null if the
+ * call passed those protocol-level checks.
+ */
 export const rpcRefusal = (reply: UnsealedReply): string | null => {
   const { denied, accepted } = reply;
   if (denied !== null) {
@@ -148,7 +151,10 @@ export const rpcRefusal = (reply: UnsealedReply): string | null => {
   return accepted.status === ACCEPT.SUCCESS ? null : acceptName(accepted.status);
 };
 
-/** Settles a call whose latest request, if it had one, was certainly not executed. */
+/**
+ * Settles a call that was never sent, or whose latest request was certainly not executed. The
+ * outcome is `refused`, unless an earlier request may have executed all or part of the call.
+ */
 export const settleUnexecuted = (
   work: Transition,
   call: PendingCall,
