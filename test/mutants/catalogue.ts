@@ -422,8 +422,8 @@ export const MUTANTS: readonly Mutant[] = [
   {
     name: 'item-is-done-before-its-record-name-is-synced',
     file: 'runner/commit/result-store.ts',
-    text: 'failed.\n    await this.#directories.sync();',
-    replacement: 'failed.',
+    text: 'too.\n    await this.#directories.sync();',
+    replacement: 'too.',
     tests: ['fault/losses'],
     tag: '@mutants',
   },
