@@ -23,7 +23,9 @@ import { within } from '../base/async/waiting.ts';
 const CLOSE_TIMEOUT_MS = 60_000;
 
 const rejectUnsupported = (what: string): never => {
-  refuseUsage(`members in a directory share this process, so they cannot be ${what}`);
+  refuseUsage(
+    `with the \`directory\` option, all members run in this process, so they cannot be ${what}`,
+  );
 };
 
 const writeInputs = async (input: string, { inputs = {} }: ClusterOptions): Promise<void> => {

@@ -109,7 +109,7 @@ export const addMember = async (
   members: TestMember[],
   start: (rank: number) => Promise<TestMember>,
 ): Promise<TestMember> => {
-  if (options.join !== true) refuseUsage('add() needs the option join: true');
+  if (options.join !== true) refuseUsage('add() requires a cluster started with join: true');
   const member = await start(members.length);
   members.push(member);
   return member;

@@ -257,7 +257,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
       path: 'registers/1',
       writes: 2,
     });
-    assert.ok(!register.ok && /write register .*EIO/.test(register.message));
+    assert.ok(!register.ok && /write coordination file .*EIO/.test(register.message));
     const made = under(root, ['fsync fail EIO 1 epochs/a'], {
       call: 'makeDirectory',
       root,

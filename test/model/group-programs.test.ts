@@ -154,7 +154,7 @@ for (const [how, end] of Object.entries(GOOD_ENDS))
     for (const from of [1, 2, 1, 2, 1]) assert.equal(await world.probe({ from }), null);
     await assert.rejects(
       world.probe({ from: 1 }),
-      failure('view', /member 1 .* no message from it/),
+      failure('view', /member 1 .* no pending message from it/),
     );
     assert.deepEqual([await world.probe(), await world.probe()], [null, null]);
   });
@@ -163,7 +163,7 @@ test('a receive from a finished member fails with an error that names the member
   const { a, b } = await start(context, 2);
   const expected = failure(
     'view',
-    /member 1 .* has finished, and the inbox has no message from it with tag 7$/,
+    /member 1 .* has finished, and there is no pending message from it with tag 7$/,
   );
   await Promise.all([
     assert.rejects(a.communicator().receive({ from: 1, tag: 7 }), expected),

@@ -41,7 +41,7 @@ test('iterate with compareCode: false resumes the stored rounds, even after an e
     assert.equal(await rerun(trial, addB, 4, { compareCode: false }), 'aaab');
     assert.match(
       trial.notices.join(),
-      /started by an earlier step function \(round 3\).*may have replaced.*was edited/,
+      /started by an earlier step function \(round 3\).*may have overwritten.*was edited/,
     );
     assert.equal(await rerun(trial, addB, 5), 'aaabb');
     assert.deepEqual(warningsOf(trial), []);
@@ -81,7 +81,7 @@ test('iterate reports which fields of the initial state have changed', () =>
     }
     assert.match(
       notices.join(),
-      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*former first/,
+      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*original first/,
     );
   }));
 

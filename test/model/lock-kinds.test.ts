@@ -96,7 +96,7 @@ for (const kind of LOCK_KINDS) {
         for (const record of records) {
           assert.deepEqual([record.lock, record.counts.contentionChecks], [kind, 6]);
           for (const lock of LOCK_KINDS.filter((other) => other !== kind))
-            assert.match(verifyEvidence({ ...record, lock }).join('\n'), /transcript is/);
+            assert.match(verifyEvidence({ ...record, lock }).join('\n'), /recorded digest is/);
         }
       },
     ));

@@ -106,7 +106,7 @@ test('only recent proof timings are kept, and a failure to store them does not s
     const bytes = world.files.pristine(last) ?? new Uint8Array();
     const { kind, facts, exitCode } = inspect(bytes, { name: '', clusterKey: null });
     assert.deepEqual([kind, exitCode], ['delays of a proof', 0]);
-    assert.match(facts[0]?.text ?? '', /^confirmed the write of rank 0 after \d+ ms$/);
+    assert.match(facts[0]?.text ?? '', /^saw the data written by rank 0 after \d+ ms$/);
 
     const full = { errno: 'ENOSPC', effect: 'before', probability: 1, budget: 1_000 } as const;
     const path = last.slice(last.indexOf('epochs/'), last.lastIndexOf('/'));

@@ -205,7 +205,7 @@ test('a resumed job caps a pending retry delay at its new setting and reports th
       assert.deepEqual(await endsOf(job.start(0, { retryDelaysMs, run: 'next' })), [0]);
       const delayMs = retryDelaysMs[0] ?? 0;
       assertWaited(gapsOf(job.attempts)[0] ?? 0, delayMs || resumedMs);
-      assert.equal(/to try 1 item of an earlier run again/.test(job.warnings.join()), delayMs > 0);
+      assert.equal(/to retry 1 item from an earlier run/.test(job.warnings.join()), delayMs > 0);
     });
 });
 

@@ -31,7 +31,7 @@ interface Times {
  * The message that a master logs when it suspends work until the next view. It waits at most twice
  * the TTL plus the cluster timeout.
  */
-const SUSPENDED = /until the lock of the shared directory is proved again/;
+const SUSPENDED = /until the shared directory passes the lock test again/;
 
 const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
   // The sum of the TTL, one heartbeat, the longest measured delay before a write is visible, and

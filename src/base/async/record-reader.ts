@@ -21,8 +21,8 @@ const RETRY_MS = 20;
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
-  'remove the coordination directory (.flockstep): `flockstep results` reads the surviving results ' +
-  'without it, and a run then repeats every item, so first copy any output that you have edited';
+  'remove the coordination directory (.flockstep); `flockstep results` can still read the remaining ' +
+  'results, but the next run repeats every item, so first copy any output that you have edited';
 
 export const anotherReleaseText = (reason: string): string =>
   `written by another release of flockstep (${reason}); use that release here, or another directory`;
@@ -36,7 +36,7 @@ export const withRemedy = (reason: string, remedy: string): string =>
 
 const remedyFor = (path: string, reason: string): string => {
   const restore = `restore it from a backup, or ${PURGE_REMEDY}`;
-  if (decodeRecordFault(reason) === 'absent') return `after a purge, ${restore}`;
+  if (decodeRecordFault(reason) === 'absent') return `if it was purged, ${restore}`;
   // Do not suggest moving job.json away: it records where each shard starts, so the ledger cannot
   // be read without it.
   return path.endsWith('/job.json') ? restore : 'move the file away to continue';

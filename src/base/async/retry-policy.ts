@@ -204,7 +204,7 @@ export class RetryPolicy {
     this.#loggedAtMs = now;
     log.info(
       { isLateCall: true, path: call.path },
-      `a file call has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
+      `a file system call has not returned for ${Math.floor((now - call.sinceMs) / 1000)} s (${call.method})`,
     );
   }
 }

@@ -33,12 +33,13 @@ export const ERRORS = {
     exitCode: 2,
     cause: 'The command cannot be started on this host.',
     remedy:
-      'Check its path, its length, and that it is executable on every host; long lists belong in a file.',
+      'Check that the program exists and is executable on every host. If the command is too ' +
+      'long, put long lists in a file.',
   },
   E_LIMIT: {
     exitCode: 78,
     cause: 'The limit on open files or processes is too low.',
-    remedy: 'Raise it in the shell or the batch system, or start fewer workers.',
+    remedy: 'Raise the limit with `ulimit` or in the batch system, or start fewer workers.',
   },
   E_EPOCH: {
     exitCode: 64,
@@ -59,13 +60,13 @@ export const ERRORS = {
   },
   E_NO_CLOBBER: {
     exitCode: 67,
-    cause: '`gc --retire` could not move the job away, because a file is in the way.',
-    remedy: 'Run `flockstep gc --yes` first, or move that file away.',
+    cause: '`gc --retire` could not move the job, because its destination already exists.',
+    remedy: 'Run `flockstep gc --yes` first, or move the conflicting file elsewhere.',
   },
   E_BUDGET: {
     exitCode: 68,
     cause: 'An input, a message or a record exceeds a size limit.',
-    remedy: 'Make it smaller, or raise the limit if an option sets it.',
+    remedy: 'Reduce the size, or raise the limit if it is configurable.',
   },
   E_DIRECTORY: {
     exitCode: 69,
@@ -75,7 +76,7 @@ export const ERRORS = {
   E_IN_USE: {
     exitCode: 69,
     cause: 'Another run is using this directory, or another master has the same --rank.',
-    remedy: 'Wait for it, stop it, or use another directory.',
+    remedy: 'Wait for the other run to finish, stop it, or use another directory.',
   },
   E_RENDEZVOUS: {
     exitCode: 69,
@@ -84,7 +85,7 @@ export const ERRORS = {
   },
   E_RECORD: {
     exitCode: 69,
-    cause: 'A stored record is damaged, or from another release.',
+    cause: 'A stored record is damaged, or was written by another release of flockstep.',
     remedy: 'Follow the advice in the message. Never edit the file in place.',
   },
   E_STORE: {
@@ -95,7 +96,7 @@ export const ERRORS = {
   },
   E_NO_SPACE: {
     exitCode: 75,
-    cause: 'A disk, quota or file size limit is exhausted. No item is lost.',
+    cause: 'The disk is full, or a quota or file size limit was reached. No item is lost.',
     remedy: 'Free space or inodes, then run the same command again to resume.',
   },
   E_LOCK: {
@@ -114,7 +115,7 @@ export const ERRORS = {
   E_WORKERS: {
     exitCode: 70,
     cause: "This master's worker process exited, for example because it ran out of memory.",
-    remedy: 'Other masters or the next run take over its items.',
+    remedy: 'Other masters, or the next run, will take over the unfinished items.',
   },
   E_SETUP: {
     exitCode: 69,
@@ -128,15 +129,15 @@ export const ERRORS = {
   },
   E_BUILD: {
     exitCode: 69,
-    cause: 'A build that the job used is missing on this host.',
+    cause: 'A build of the target program that the job used is missing on this host.',
     remedy:
-      'If it has moved, resume the job with its new path. Otherwise restore it, or use a host that has it.',
+      'If the build has moved, resume the job with its new path. Otherwise restore it, or use a host that has it.',
   },
   E_RESOURCES: {
     exitCode: 69,
-    cause: 'This host lacks the devices or memory for one command.',
+    cause: 'This host does not have enough CPUs, GPUs or memory to run even one item.',
     remedy:
-      'Request more from the batch system, or lower --cpus-per-item, --gpus-per-item or --memory-per-item.',
+      'Request more resources from the batch system, or lower --cpus-per-item, --gpus-per-item or --memory-per-item.',
   },
   E_BATCH: {
     exitCode: 69,
@@ -145,13 +146,15 @@ export const ERRORS = {
   },
   E_MEMBER_LOST: {
     exitCode: 75,
-    cause: 'A master died, or was silent for --member-ttl.',
-    remedy: "Run the same command again: it resumes and repeats that master's items.",
+    cause: 'A master died, or sent no heartbeat within --member-ttl.',
+    remedy:
+      "Run the same command again to resume the job and rerun that master's unfinished items.",
   },
   E_EVICTED: {
     exitCode: 75,
     cause: 'This master was silent for so long that the others continued without it.',
-    remedy: 'Nothing is lost: the others run its items again. Restart it to rejoin.',
+    remedy:
+      'Nothing is lost: the other masters rerun its unfinished items. Restart this master to rejoin.',
   },
   E_INTERRUPTED: {
     exitCode: 75,
@@ -191,20 +194,22 @@ export const ERRORS = {
   },
   E_LEASE: {
     exitCode: 75,
-    cause: 'The item was taken back from this program, for example because --timeout expired.',
-    remedy: 'The item is reassigned to another program. Raise --timeout if it needs longer.',
+    cause: 'This program lost its lease on the item, for example because --timeout expired.',
+    remedy: 'The item is reassigned to another program. Raise --timeout if items need more time.',
   },
   E_RANKS: {
     exitCode: 1,
     cause: 'A run of `flockstep.mpi` failed or was stopped.',
     remedy:
-      'See the output of the master of rank 0; `flockstep why` shows what the ranks did last.',
+      'See the output of the root master (rank 0); `flockstep why` shows the last activity of each rank.',
   },
   E_RELEASE: {
     exitCode: 1,
     cause:
       '`leases release` could not release an item: no master holds it, or its result is already recorded.',
-    remedy: 'Check `flockstep leases list` again; a committed result is published automatically.',
+    remedy:
+      'Check `flockstep leases list` again. A result that is already recorded will ' +
+      'appear in the output directory automatically.',
   },
   E_UNANSWERED: {
     exitCode: 75,
@@ -214,7 +219,8 @@ export const ERRORS = {
   },
   E_OUTCOME_UNKNOWN: {
     exitCode: 76,
-    cause: 'A request was sent but not confirmed. It takes effect either once or not at all.',
+    cause:
+      'A request was sent but not confirmed. It may or may not take effect, but is never applied twice.',
     remedy: 'Check `flockstep status` or `flockstep results --all`, or repeat the request.',
   },
   E_EXCHANGE: {
@@ -222,7 +228,7 @@ export const ERRORS = {
     cause:
       'A collective, message or lock request failed because the membership changed, ' +
       'the members disagree, or a deadline expired.',
-    remedy: 'After a collective, call `recover` on all members and retry.',
+    remedy: 'If a collective failed, call `recover` on all members and retry.',
   },
   E_SHUTDOWN: {
     exitCode: 71,
@@ -233,14 +239,14 @@ export const ERRORS = {
     exitCode: 69,
     cause: 'The operating system is not Linux, or Node is too old.',
     remedy:
-      'Use a Linux host, container or virtual machine; on Windows, WSL 2. Use Node 20.19 or newer.',
+      'Use a Linux host, container or virtual machine (WSL 2 on Windows) with Node 20.19 or newer.',
   },
   E_NATIVE: {
     exitCode: 69,
     cause: 'The native flock addon (fs-ext) is not built.',
     remedy:
-      'Run `npm rebuild -g --allow-scripts=fs-ext fs-ext`, with the --prefix of the installation if it ' +
-      'had one; in a project, `npm install-scripts approve fs-ext`, then `npm rebuild fs-ext`.',
+      'Run `npm rebuild -g --allow-scripts=fs-ext fs-ext` (add --prefix if you installed with it). ' +
+      'For a project dependency, run `npm install-scripts approve fs-ext`, then `npm rebuild fs-ext`.',
   },
   E_INVARIANT: {
     exitCode: 70,

@@ -45,17 +45,18 @@ const MOUNT_DIAGNOSES = {
   ),
   'nfs-v3': entry(
     'remark',
-    'NFSv3 keeps the locks of a vanished client until it returns, and may show two changes in one clock tick as one.',
+    'NFSv3 holds the locks of a crashed client until it reconnects, and clients may miss a ' +
+      'second change to a file within one clock tick.',
     'Mount with vers=4.1 or 4.2 if possible; otherwise keep rpc.statd running on clients and server.',
   ),
   'nfs-soft': entry(
     'remark',
-    'NFS is mounted soft: a slow server causes EIO instead of a wait.',
-    'Mount with hard, the default; a disconnected master stops at its own deadline.',
+    'NFS is mounted with the soft option: if the server is slow, calls fail with EIO instead of waiting.',
+    'Mount with the hard option (the default); a master that loses the server still times out and stops.',
   ),
   'nfs-nocto': entry(
     'remark',
-    'NFS is mounted with nocto: opening a file does not ask the server whether it changed.',
+    'NFS is mounted with nocto: the client does not check the server for changes when it opens a file.',
     'Remount without nocto.',
   ),
   'nfs-names-cached': entry(
@@ -82,7 +83,7 @@ const MOUNT_DIAGNOSES = {
     'remark',
     'This SMB client cannot open a new hard link for about a second (EINVAL), because it still ' +
       'holds an SMB lease on the original name.',
-    'Remount on every client with nolease (or closetimeo=0); otherwise publication is slow and ' +
+    'Remount on every client with nolease (or closetimeo=0); otherwise storing results is slow and ' +
       'may make a master exit with status 69 or 70.',
   ),
   'smb-version': entry('remark', 'This mount uses SMB 1.', 'Mount with vers=3.1.1.'),
@@ -118,19 +119,19 @@ const MOUNT_DIAGNOSES = {
   ),
   'moosefs-session': entry(
     'note',
-    'MooseFS keeps the locks of a client that vanished for SESSION_SUSTAIN_TIME, a day by default.',
-    "Ask for a SESSION_SUSTAIN_TIME of a few minutes, so that a dead host's locks are freed.",
+    'MooseFS holds the locks of a disconnected client until SESSION_SUSTAIN_TIME expires (one day by default).',
+    "Ask your administrator to set SESSION_SUSTAIN_TIME to a few minutes, so that a dead host's locks are freed.",
   ),
   'gluster-cache': entry(
     'note',
-    'GlusterFS shows a changed file up to a second late unless its name is new, and does not ' +
-      'fence a client that lost its lock.',
+    'GlusterFS can take up to a second to show changes to an existing file, and does not ' +
+      'block writes from a client that lost its lock.',
     'No effect on flockstep; for other programs, turn off the translators stat-prefetch, quick-read and open-behind.',
   ),
   'ceph-late': entry(
     'note',
-    'CephFS may show a change one tick of its metadata server late (5 s by default).',
-    'Ask for mds_tick_interval = 0.5 if the masters exchange many messages.',
+    'On CephFS, a change can take up to mds_tick_interval (5 s by default) to become visible.',
+    'Ask your administrator to set mds_tick_interval = 0.5 if the masters exchange many messages.',
   ),
   'afs-locks': entry(
     'remark',
@@ -175,12 +176,12 @@ const MOUNT_DIAGNOSES = {
   'unknown-file-system': entry(
     'remark',
     'This file system type is not recognised.',
-    'Prove its lock with `flockstep qualify` from two hosts.',
+    'Run `flockstep qualify` on two hosts to test whether locking works between them.',
   ),
   'mount-unknown': entry(
     'remark',
-    'The kernel does not report the mount of this directory.',
-    'Run this on Linux with /proc mounted to see the options of the mount.',
+    'The kernel provides no mount information for this directory.',
+    'To see the mount options, run this command on Linux with /proc mounted.',
   ),
   'mount-read-only': entry(
     'unusable',
@@ -190,7 +191,7 @@ const MOUNT_DIAGNOSES = {
   'mount-noexec': entry(
     'note',
     'The file system is mounted noexec.',
-    'Keep the job’s programs elsewhere; coordination runs no programs from here.',
+    'Keep the job’s programs on another file system; flockstep itself executes nothing from this one.',
   ),
 } as const satisfies Record<string, DiagnosisEntry>;
 
@@ -219,21 +220,21 @@ const PROBE_DIAGNOSES = {
   'owner-mapped': entry(
     'unusable',
     'New files here do not belong to the user who creates them.',
-    'Mount with your own identity (SMB: uid= and gid=; NFS: without all_squash, with equal user ids).',
+    'Mount as your own user (SMB: set uid= and gid=; NFS: disable all_squash and match the server’s user IDs).',
   ),
   'modes-ignored': entry(
     'note',
-    'Files do not keep the mode that they are created with.',
+    'This file system ignores the permissions requested for new files.',
     'No effect on flockstep; any user who can mount the share can read its files.',
   ),
   'operation-refused': entry(
     'unusable',
-    'An operation that every master needs does not work here.',
-    'Use a file system with fsync of files and directories, rename over files, and hard links.',
+    'A file operation that flockstep requires does not work on this file system.',
+    'Use a file system that supports fsync on files and directories, renaming over an existing file, and hard links.',
   ),
   'exclusive-create': entry(
     'unusable',
-    'Exclusive creation succeeds for a name that already exists.',
+    'Exclusive file creation succeeds even though the file already exists.',
     'Use another file system: flockstep depends on exclusive creation.',
   ),
   'no-space': entry(
@@ -244,17 +245,17 @@ const PROBE_DIAGNOSES = {
   'space-low': entry(
     'remark',
     'Little space is left on this file system.',
-    'Free space before a long job; a full disk stops the job until you resume it.',
+    'Free up space before starting a long job; a full disk stops the job until you resume it.',
   ),
   'inodes-low': entry(
     'remark',
     'Few inodes are left on this file system.',
-    'Remove files, or have the inode quota raised; each item with output needs at least one.',
+    'Remove files, or have the inode quota raised; each item with output needs at least one inode.',
   ),
   'write-back': entry(
     'unusable',
     'A write was accepted, but then failed on sync or close.',
-    'Check the quota and the server’s disk; the errno is in the detail.',
+    'Check the quota and the server’s disk for the cause of the error shown above.',
   ),
   'lock-hangs': entry(
     'unusable',
@@ -275,7 +276,7 @@ const PROBE_DIAGNOSES = {
   'lock-failed': entry(
     'unusable',
     'A lock call failed for a reason other than contention.',
-    'Fix the server or the mount according to the errno in the detail, and run this again.',
+    'Fix the server or mount error shown above, then try again.',
   ),
   'lock-granted-twice': entry(
     'unfit',
@@ -285,7 +286,7 @@ const PROBE_DIAGNOSES = {
   'lock-refused-free': entry(
     'unfit',
     'A lock request was refused, although no process on this host holds the lock.',
-    'Remount, or restart the lock service: the mount refuses every lock, or a vanished client holds this one.',
+    'Remount, or restart the lock service: either all locks are refused, or a crashed client holds this one.',
   ),
   'lock-not-released': entry(
     'unfit',
@@ -294,12 +295,12 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-not-kept': entry(
     'unfit',
-    'A process could not lock a file that it had already locked, and lost the lock or its writes.',
-    'Remount; if the problem persists, use another file system: locks vanish while they are held.',
+    'A process failed to lock a file a second time, and then lost its original lock or could not write to the file.',
+    'Remount; if the problem persists, use another file system, because this one drops locks that are in use.',
   ),
   'lock-asked-once': entry(
     'note',
-    'A process cannot lock a file that it has already locked, but its writes succeed (SMB).',
+    'A process that holds a lock cannot lock the same file again, but can still write to it (typical of SMB).',
     'No effect on flockstep, which requests each lock once.',
   ),
   'lock-kept-here': entry(
@@ -310,7 +311,7 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-read-only': entry(
     'note',
-    'A lock needs a file that is open for writing here (NFSv4, SMB).',
+    'On this mount, a file must be open for writing to be locked (typical of NFSv4 and SMB).',
     'No effect on flockstep; flock(1) in scripts needs a writable file.',
   ),
   'lock-unproven': entry(
@@ -321,12 +322,12 @@ const PROBE_DIAGNOSES = {
   'inode-changes': entry(
     'unfit',
     'The inode number of a file changes while the file exists.',
-    'Mount with stable numbers (SMB: serverino; mergerfs: inodecalc=path-hash; FUSE: use_ino or noforget).',
+    'Mount with stable inode numbers (SMB: serverino; mergerfs: inodecalc=path-hash; FUSE: use_ino or noforget).',
   ),
   'link-count': entry(
     'note',
-    'The link count of a file is reported wrongly.',
-    'No effect on flockstep; tools that lock by link count do not work here.',
+    'This file system reports incorrect hard link counts.',
+    'No effect on flockstep; tools that rely on hard link counts for locking do not work here.',
   ),
   'times-coarse': entry(
     'note',
@@ -336,7 +337,7 @@ const PROBE_DIAGNOSES = {
   'clock-skew': entry(
     'note',
     'The clock of this host differs from the timestamps of new files.',
-    'No effect on flockstep; other tools need NTP on client and server.',
+    'No effect on flockstep; for other tools, synchronise the client and server clocks with NTP.',
   ),
   'watch-unavailable': entry(
     'note',
@@ -346,11 +347,11 @@ const PROBE_DIAGNOSES = {
   'rename-over-open': entry(
     'note',
     'An open file cannot be replaced by a rename (SMB).',
-    'No effect on flockstep; commands may get EACCES.',
+    'No effect on flockstep; your commands may fail with EACCES if they rename over an open file.',
   ),
   'listing-late': entry(
     'remark',
-    'Listings show a created or removed file late, or never.',
+    'Directory listings update slowly, or not at all, after a file is created or removed.',
     "Reduce the mount's caching of directory entries, or use another file system.",
   ),
   'register-late': entry(
@@ -360,7 +361,7 @@ const PROBE_DIAGNOSES = {
   ),
   'does-not-answer': entry(
     'unusable',
-    'The file system does not answer.',
+    'The file system is not responding.',
     'Check that its server and the network are up; then remount (umount -l, mount).',
   ),
   'left-behind': entry(
@@ -380,18 +381,19 @@ const PEER_DIAGNOSES = {
   'peer-same-client': entry(
     'remark',
     'Both directories use the same client: one mount, or two mounts that share caches and locks.',
-    'Mount it again as a separate client (NFS 3: nosharecache; NFS 4: from another network ' +
+    'Mount the file system again as a separate client (NFS 3: nosharecache; NFS 4: from another network ' +
       'namespace; SMB: nosharesock; FUSE: a second daemon), or use two hosts.',
   ),
   'peer-lock-not-exclusive': entry(
     'unfit',
     'Both mounts held the same lock at the same time.',
-    'Mount on every client so that flock goes to the server; the other findings point to the likely option.',
+    'Remount on every client so that locks reach the server; see the rest of this report for ' +
+      'the mount option to change.',
   ),
   'peer-lock-not-released': entry(
     'unfit',
     'A lock that one mount had released could not be taken through the other.',
-    "Check the server's lock service, and whether a client vanished while it held the lock.",
+    "Check the server's lock service, and whether a client crashed or disconnected while it held the lock.",
   ),
   'peer-data-stale': entry(
     'unfit',
@@ -400,13 +402,13 @@ const PEER_DIAGNOSES = {
   ),
   'peer-blind': entry(
     'unfit',
-    "One mount does not see the other's writes in time, by any method.",
+    'Data written through one mount did not appear on the other in time, with any of the write methods tested.',
     "Reduce the mount's caching of data, attributes and directory entries, or use another file system.",
   ),
   'peer-in-place-late': entry(
     'remark',
     'A file that is rewritten in place takes longer to become visible on the other mount than a new file.',
-    "Reduce the mount's caching of data and attributes; it slows communication between masters.",
+    "Reduce the mount's caching of data and attributes, because the delay slows communication between masters.",
   ),
   'peer-listing-late': entry(
     'note',
@@ -416,7 +418,7 @@ const PEER_DIAGNOSES = {
   'peer-names-cached': entry(
     'note',
     'The other mount caches failed file lookups.',
-    'No effect on flockstep; commands that wait for a file need a shorter entry timeout.',
+    'No effect on flockstep; if your commands wait for files to appear, shorten the mount’s lookup cache timeout.',
   ),
 } as const satisfies Record<string, DiagnosisEntry>;
 

@@ -80,7 +80,7 @@ const smb: Reader = ({ options }) => {
     ...when(mountOptionOf(options, 'nobrl') !== null, 'smb-nobrl', 'nobrl'),
     ...when(mountOptionOf(options, 'cache') === 'loose', 'smb-cache-loose', 'cache=loose'),
     ...when(/^1(\.|$)/.test(version), 'smb-version', `vers=${version}`),
-    ...when(keepsLeases, 'smb-linked-names', 'neither nolease nor closetimeo=0'),
+    ...when(keepsLeases, 'smb-linked-names', 'neither nolease nor closetimeo=0 is set'),
   ];
 };
 

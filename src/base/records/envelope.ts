@@ -80,7 +80,7 @@ export interface RecordKind<T> {
  * error.
  */
 export function assertValid<T>(record: unknown, kind: RecordKind<T>): asserts record is T {
-  invariant(kind.is(record), `the record fits its schema (${kind.why()})`);
+  invariant(kind.is(record), `a new record must match its schema (${kind.why()})`);
 }
 
 /** The prefix of the rejection reason for a record with an unknown version. */
@@ -92,7 +92,7 @@ const unknownVersion = (schema: unknown, kind: { readonly schema: string }): str
       ? JSON.stringify(schema.slice(0, 80))
       : schema === undefined
         ? 'absent'
-        : 'no text';
+        : 'not a string';
   return `${UNKNOWN_VERSION_PREFIX}: schema is ${found}, this program reads ${kind.schema}`;
 };
 

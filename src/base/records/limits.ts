@@ -145,7 +145,10 @@ export const RESULT_TAIL_BYTES = 4096;
 /** How many rejected inputs a report lists by name. The rest are only counted. */
 export const REFUSED_INPUTS_LISTED = 100;
 
-check(registerCapacityBytes(4) === REGISTER_PAGE_BYTES, 'small views use one page');
+check(
+  registerCapacityBytes(4) === REGISTER_PAGE_BYTES,
+  'the heartbeat record of a small run must fit in one page',
+);
 check(REGISTER_TAIL_MODULUS < REGISTER_PAGE_BYTES, 'tail is below a page');
 /** The limit for the record that lists every input directory of a job. */
 export const SOURCES_BYTES_MAX = 64 * 1024 * 1024;

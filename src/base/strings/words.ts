@@ -63,7 +63,7 @@ export const itemWord = (name: string | null, item: string): string =>
  */
 export const formatRemainingCount = (count: number, isIncomplete = false): string => {
   if (!isIncomplete) return `${count} left`;
-  return count === 0 ? 'more may come' : `at least ${count} left`;
+  return count === 0 ? 'more items may be added' : `at least ${count} left`;
 };
 
 const NAMES_SHOWN = 3;

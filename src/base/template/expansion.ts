@@ -468,7 +468,7 @@ export const shellSyntaxWarner = (
         const shown = truncateToJsonBytes(escapeRawBytes(value), VALUE_BYTES_SHOWN, 'beginning');
         const reading = isCode ? 'code' : 'several words';
         warn(
-          `the shell reads the value ${shown} of ${text} as ${reading}; if it is text, ${safeForm(text)}`,
+          `the shell reads the value ${shown} of ${text} as ${reading}; to use it literally, ${safeForm(text)}`,
           { overridesQuiet: isSplit },
         );
         slots = [];

@@ -12,7 +12,7 @@ const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
     'use $FLOCKSTEP_WORKER in a script for the job slot, or --gpus-per-item to assign GPUs',
   ],
   [/(?<!\$)\{(?:-?\d+)?=.*?=\}/s, SHELL_EDIT],
-  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'use a positive position, starting at {1}'],
+  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'negative positions are not supported; count from {1} instead'],
   // The remaining placeholders belong to `parallel --plus`. Its `{...}` is left out, because that
   // text often appears in commands for other reasons.
   [/(?<!\$)\{\d*(?:\+\/|\+\.{1,3}|\.\.|\/\.{2,3}|%%?[._][\w.]+)\}/, SHELL_EDIT],
@@ -28,11 +28,11 @@ export const positionBeyond = (command: readonly string[], count: number): strin
 };
 
 const positionRemedy = (count: number, hasFile: boolean): string => {
-  if (count === 0) return 'the path of an input file is {}';
-  if (hasFile) return 'the file is {}, and the first value after ::: is {1}';
+  if (count === 0) return 'use {} for the path of the input file';
+  if (hasFile) return 'use {} for the input file, and {1} for the first value after :::';
   return count === 1
-    ? 'an item has one value; --table FILE --no-header splits lines at tabs or commas'
-    : `an item has ${count} values`;
+    ? 'each item has only one value; to split lines at tabs or commas, use --table FILE --no-header'
+    : `each item has only ${count} values`;
 };
 
 /**

@@ -35,12 +35,12 @@ export class ItemNames {
       typeof part === 'string' ? part : this.replace(part.word, defaultName, columns),
     );
     const name = escapeRawBytes(texts.join(''));
-    if (name.trim() === '') this.refuse(`${shown(row)} gets an empty name`);
+    if (name.trim() === '') this.refuse(`${shown(row)} would have an empty name`);
     if (name.length > NAME_CHARACTERS_MAX)
-      this.refuse(`${shown(row)} gets a name of more than ${NAME_CHARACTERS_MAX} characters`);
+      this.refuse(`${shown(row)} would have a name longer than ${NAME_CHARACTERS_MAX} characters`);
     const first = this.rows.get(name) ?? row;
     if (first !== row)
-      this.refuse(`${shown(first)} and ${shown(row)} both get the name ${shown(name)}`);
+      this.refuse(`${shown(first)} and ${shown(row)} would both be named ${shown(name)}`);
     this.rows.set(name, row);
     return name;
   }

@@ -38,8 +38,8 @@ export const sharedTargetText = (targets: readonly RedirectTarget[]): string | n
     if (!isReplaced || isDeclared) continue;
     if (seen.has(name))
       return (
-        `several items write ${printable(escapeRawBytes(name))}, and each overwrites the others; put the ` +
-        "item's values in its name, or append to it"
+        `several items write ${printable(escapeRawBytes(name))}, and each overwrites the others; use a ` +
+        'placeholder in the file name, or append with >>'
       );
     seen.add(name);
   }

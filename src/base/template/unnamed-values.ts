@@ -69,6 +69,6 @@ export const noticeOfUnnamed = (
   }
   const how = isNumbered
     ? 'does not receive the value'
-    : `receives the value only as the variable ${column}`;
+    : `receives the value only as the environment variable ${column}`;
   return { text: `${lack}, so it runs once per value, but ${how}${other}`, isPassed };
 };

@@ -12,7 +12,7 @@ import type { GroupContext } from './context.ts';
 type Answer = AgentMessageOf<'answer'>;
 type Call = AgentRequestOf<'call'>;
 
-const FIXED_IDS = 'the id of a member never changes';
+const FIXED_IDS = 'ranks can change, so call the member by its id instead';
 
 const failedAnswer = (id: number, call: Exclude<CallResult, { ok: true }>): Answer => {
   const status = call.kind === 'unknown' ? '' : call.status;

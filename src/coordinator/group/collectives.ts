@@ -97,7 +97,7 @@ const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineVal
 const checkRoot = ({ kind, root, shares }: Exchange, size: number, rank: number): void => {
   if (root === undefined) return;
   if (!['broadcast', 'gather', 'scatter'].includes(kind))
-    refuseUsage(`${kind} does not take a root`);
+    refuseUsage(`${kind} does not take a root rank`);
   if (root >= size) refuseUsage(`${kind}: ${noSuchRank(root, size)}`);
   if (kind === 'scatter' && root === rank && shares?.length !== size)
     refuseUsage(
@@ -158,10 +158,9 @@ export class Collectives {
   }
 
   /**
-   * Returns the view that the program is considered to have started in. The program's first
-   * operation fixes it. Members that join before then should not make that operation fail, so the
-   * starting view advances through every view change that only added members. It never advances
-   * beyond `view`, the latest view that the program has seen.
+   * Chooses, once, the view that the program's first operation expects: the newest view that was
+   * reached by joins alone, but no later than `view`, the last one that the program has seen. Members
+   * that join before the first operation therefore do not make it fail.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;

@@ -10,7 +10,7 @@ import type { GroupContext } from './context.ts';
 import { SendQueue } from './send-queue.ts';
 import { recoveringFailure, type SenderLiveness } from './senders.ts';
 
-const FIXED_RANKS = 'send with a communicator(), whose ranks do not shift';
+const FIXED_RANKS = 'to keep ranks fixed when members join or leave, send through a communicator()';
 
 export class MessageOutbox {
   private readonly context: GroupContext;

@@ -120,7 +120,7 @@ export class SenderLiveness {
     if (owing === undefined) return null;
     return () =>
       this.nobodyLeft(
-        `${describeRosterMember(roster, owing)} has finished without answering the last message to it, ` +
+        `${describeRosterMember(roster, owing)} has finished without answering the last message sent to it, ` +
           `and all other members have been waiting for ${ALL_IDLE_MS / 1000} s`,
       );
   }
@@ -138,7 +138,7 @@ export class SenderLiveness {
       return () => (isFixed ? new FlockstepError('E_USAGE', text) : groupFailure('view', text));
     }
     if (rosters.has(id)) return this.recoveryAmong(what, roster, [id]);
-    const rest = `the inbox has no message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
+    const rest = `there is no pending message from it${tag === undefined ? '' : ` with tag ${tag}`}`;
     return () =>
       rosters.lossFailure(what, wanted, id, `${rosters.describeDeparture(id)}, and ${rest}`);
   }

@@ -45,7 +45,7 @@ export class ServedProcedures {
   declare(declared: DeclaredProcedure): void {
     const { procedure: name } = declared;
     if (name.startsWith(BUILT_IN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
-      refuseUsage(`serve ${name}: the name is taken`);
+      refuseUsage(`serve ${name}: this name is reserved by flockstep; choose another`);
     if (this.procedures.has(name))
       refuseUsage(`serve ${name}: this procedure is already being served`);
     if (this.procedures.size >= PROCEDURES_MAX)

@@ -59,7 +59,9 @@ export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.s
 const pathOf = (file: string): string => `${layout.payloads}/${file}`;
 
 const refuseOldClient = (what: string): never =>
-  refuseUsage(`received ${what}, but this client is too old; upgrade it to 0.2.0 or later`);
+  refuseUsage(
+    `received ${what}, but this client library is too old to read it; upgrade it to 0.2.0 or later`,
+  );
 
 export class ValueStore {
   /** The path prefix of the value files that the client writes. */
@@ -313,7 +315,7 @@ export class ValueStore {
       if (waitedMs >= VISIBILITY_TIMEOUT_MS)
         throw new FlockstepError(
           'E_RECORD',
-          `a value is ${end ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
+          `the file that stores a shared value is ${end ? 'truncated' : 'missing'}: ${directory.hostPath(path)}`,
         );
       await clock.sleep(nextPollMs(waitedMs, POLL));
       // Listing the directory invalidates a cached "file not found" result.

@@ -138,7 +138,7 @@ export class MasterLifecycle {
     if (state === this.current) return;
     invariant(
       !state.mayPublish || (state.mayStart && state.stage !== 'suspended'),
-      'a suspended or paused master publishes nothing',
+      'a suspended or paused master must not store results',
     );
     const isNewRequest = state.stopRequest !== this.current.stopRequest;
     this.current = state;
@@ -214,8 +214,9 @@ export class MasterLifecycle {
     ports.log[isReported ? 'info' : 'warn'](
       { error: cause.message },
       this.current.mayStart
-        ? 'commands keep running, but their results wait until the lock of the shared directory is proved again'
-        : 'no command starts until the lock of the shared directory is proved again',
+        ? 'commands keep running, but their results will not be stored until the shared ' +
+            'directory passes the lock test again'
+        : 'no new commands will start until the shared directory passes the lock test again',
     );
     if (outageTimeoutMs !== null)
       this.retries ??= ProofRetries.untilOutageTimeout(outageTimeoutMs, cause);

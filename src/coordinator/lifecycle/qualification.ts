@@ -206,7 +206,7 @@ class QualificationRun {
     await prover.settled();
     if (isFlockstepError(failure.error)) prover.concede(failure.error);
     prover.reportRenewals();
-    await shutdownStep(ports, 'removing the nonce files', () => prover.close());
+    await shutdownStep(ports, 'removing the temporary lock test files', () => prover.close());
     await prover.storeConceded(error);
     await recordAbort(membership, error, failedGeneration);
     own.publish({ lifecycle: 'failed' });

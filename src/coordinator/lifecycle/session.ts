@@ -212,8 +212,8 @@ const nextMembership = async (
 ): Promise<MemberContext> => {
   const { ports, own, incarnation, observation, peers } = before;
   const rank = rankIn(view, incarnation);
-  invariant(rank !== null, 'a master enters only a view that names it');
-  invariant(view.view > before.view.view, 'view numbers increase');
+  invariant(rank !== null, 'a master must be a member of the view that it joins');
+  invariant(view.view > before.view.view, 'view numbers must increase');
   const next = followPeers(ports, own, view, peers);
   own.publish({
     view: view.view,

@@ -134,7 +134,7 @@ export class ViewRun {
     this.loop?.release();
     await this.viewWork?.settled();
     await this.prover.settled();
-    await shutdownStep(this.membership.ports, 'removing the nonce files', () =>
+    await shutdownStep(this.membership.ports, 'removing the temporary lock test files', () =>
       this.prover.close(),
     );
   }
@@ -358,7 +358,11 @@ export class ViewRun {
     try {
       end = await this.loop.run();
     } finally {
-      await shutdownStep(membership.ports, 'removing the overview and the wake-up file', close);
+      await shutdownStep(
+        membership.ports,
+        'removing temporary status and notification files',
+        close,
+      );
     }
     if (end.kind === 'changed') {
       this.move(end.view);
@@ -449,7 +453,7 @@ export class ViewRun {
     const { ports } = this.membership;
     if (this.change === null || isConfirmedEviction(first)) return null;
     let evicted: FlockstepError | null = null;
-    await shutdownStep(ports, 'looking for a newer view', async () => {
+    await shutdownStep(ports, 'checking whether this master was dropped', async () => {
       evicted = await this.monitor.eviction();
     });
     return evicted;

@@ -190,7 +190,7 @@ export class Candidates {
       // too, and report the error.
       return this.ports.log.warn(
         { error: messageOf(error) },
-        'cannot list the joining masters yet',
+        'cannot list the masters that are waiting to join; will retry',
       );
     }
     if (takeWakeupFiles(this.ports.directory, this.view.run, names)) this.newsAtMs = now;

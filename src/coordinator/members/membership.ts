@@ -170,7 +170,7 @@ export const recordAbort = (
     code: cause.code,
     text: boundedText(cause.message),
   });
-  return shutdownStep(ports, 'recording the cause', async () => {
+  return shutdownStep(ports, 'recording the cause of the failure', async () => {
     try {
       await ports.directory.createOnce(layout.abort(view.view), record, { durable: false });
     } catch (error) {

@@ -275,7 +275,7 @@ export class OwnRegister {
       // published as root, so that the heartbeat continues. By now, the peers have either read it
       // or timed out.
       this.encode({ ...withShortTexts(this.state), decision: null }, sequence, this.line);
-    invariant(line !== null, 'a frame with short texts fits its register');
+    invariant(line !== null, 'a heartbeat must fit in its file once its messages are truncated');
     // A failed write also consumes its number, because readers may have seen it.
     this.sequence = sequence;
     try {

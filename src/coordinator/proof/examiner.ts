@@ -166,7 +166,7 @@ export class ProbationExaminer implements ProbationReviewer {
     else
       log.info(
         { error: result.why },
-        `the lock test for joining host ${roster.host} was inconclusive`,
+        `host ${roster.host} asked to join, but its lock test was inconclusive`,
       );
     const pauseMs = result.kind === 'refused' ? Number.POSITIVE_INFINITY : RETRY_MS;
     this.notBeforeMs.set(roster.incarnation, clock.now() + pauseMs);

@@ -79,7 +79,7 @@ export class Probationer implements CandidateProbation {
     running.stop.abort();
     await shutdownStep(
       this.context.ports,
-      'stopping the lock test for joining',
+      'cancelling the lock test that precedes joining a run',
       () => running.ended,
     );
   }

@@ -232,7 +232,7 @@ class ProofRun {
     const sizes = { masters: topology.members.length, holders: locks.length };
     log?.debug(
       { generation: String(generation), phase, ...sizes, ...counts },
-      'all masters have passed a phase of the proof',
+      'all masters have completed a phase of the lock proof',
     );
   }
 

@@ -173,7 +173,7 @@ export class Renewal {
     if (error === null) this.lastAccepted = text;
     else {
       this.quarantined += 1;
-      ports.log.warn({ error }, 'ignoring a malformed request to prove the lock again');
+      ports.log.warn({ error }, 'ignoring a malformed request to renew the lock proof');
     }
     return error === null;
   }

@@ -141,12 +141,14 @@ export class Journal implements JournalPort {
     const segments = this.#files.segments();
     if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
-        `cannot be opened because lives/, which tracks the ids that this journal has used, is empty. ` +
+        `cannot be opened because its lives/ subdirectory, which records the IDs already used, is empty. ` +
           `Restore lives/ from a backup, or move the journal away to discard its sessions`,
       );
     const life = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > JOURNAL_GENERATION_MAX)
-      throw this.#recordError(`has a journal generation above ${JOURNAL_GENERATION_MAX}`);
+      throw this.#recordError(
+        `has been reopened too many times (the limit is ${JOURNAL_GENERATION_MAX})`,
+      );
     this.#reach('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
     if (!(await this.#files.createLife(life, record))) throw this.#evicted(life);
@@ -336,7 +338,7 @@ export class Journal implements JournalPort {
   }
 
   #notOpen(): FlockstepError {
-    return new FlockstepError('E_STORE', `${this.#files.path}: the journal is not open`);
+    return new FlockstepError('E_STORE', `${this.#files.path}: the call journal is not open`);
   }
 
   #recordError(what: string): FlockstepError {

@@ -133,7 +133,7 @@ export class MemberCallService {
     const dropped = [...this.requesters].filter(([member]) => !this.members.has(member));
     if (dropped.length > 0 || this.reader?.isWaiting() === true) this.mail.pollRegisters();
     for (const [member, requester] of dropped) {
-      requester.peerGone('the called member is gone');
+      requester.peerGone('the called member is no longer in the group');
       this.requesters.delete(member);
       void requester.close();
     }
@@ -157,7 +157,10 @@ export class MemberCallService {
     // the main loop has just read, and wakes any code that is waiting for a message in them.
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
-      this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
+      this.context.ports.log.error(
+        { error: messageOf(error) },
+        'stopped answering calls because of an error',
+      );
     });
   }
 
@@ -168,9 +171,14 @@ export class MemberCallService {
     args: object,
     options: CallOptions = {},
   ): Promise<CallResult> {
-    if (this.isClosed) return { kind: 'refused', status: 'CLOSED', text: 'this member has ended' };
+    if (this.isClosed)
+      return { kind: 'refused', status: 'CLOSED', text: 'the calling member has shut down' };
     if (!this.members.has(member))
-      return { kind: 'refused', status: 'GONE', text: 'the called member is gone' };
+      return {
+        kind: 'refused',
+        status: 'GONE',
+        text: 'the called member is no longer in the group',
+      };
     const steps = [{ step: procedure, arguments: args }];
     return callResultOf(await this.requester(member).call(steps, options));
   }
@@ -187,7 +195,8 @@ export class MemberCallService {
     if (isOrderly) await this.deliver();
     if (!isOrderly || this.reader?.hasUnreadAnswers() !== true) this.bulletins.note(null);
     await this.bulletins.settled();
-    for (const requester of this.requesters.values()) requester.peerGone('this member has ended');
+    for (const requester of this.requesters.values())
+      requester.peerGone('the calling member has shut down');
     await Promise.all([...this.requesters.values()].map((requester) => requester.close()));
     await this.mail.close({ keepsAnswers: isOrderly });
   }

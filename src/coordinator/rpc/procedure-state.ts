@@ -170,7 +170,7 @@ export class ProcedureState {
   async stateOf(procedure: string): Promise<string | null> {
     await this.started;
     const table = this.replier.current?.state.table;
-    if (table === undefined) throw new FlockstepError('E_STORE', 'the journal is not open');
+    if (table === undefined) throw new FlockstepError('E_STORE', 'the call journal is not open');
     const states = (table.states.get(STATE) ?? {}) as States;
     return Object.hasOwn(states, procedure) ? (states[procedure] ?? null) : null;
   }

@@ -55,7 +55,8 @@ const isJson = (value: unknown): boolean => {
 const validateProcedureName = (name: unknown): string | null => {
   if (typeof name !== 'string' || !PROCEDURE_NAME.test(name))
     return 'the name must be a lowercase letter followed by up to 63 lowercase letters, digits, dots and hyphens';
-  if (CONTROL_STEPS.has(name) || name === 'sequence') return 'the name is taken';
+  if (CONTROL_STEPS.has(name) || name === 'sequence')
+    return 'the name is reserved for a built-in operation';
   return name.startsWith(BUILT_IN_PREFIX)
     ? `names that begin with ${BUILT_IN_PREFIX} are reserved`
     : null;
@@ -70,7 +71,7 @@ export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): P
     throw refused(name, `effect must be one of ${Object.keys(FUNCTIONS).join(', ')}`);
   for (const key of FUNCTIONS[effect])
     if (!Object.hasOwn(spec, key) || typeof (spec as object)[key as never] !== 'function')
-      throw refused(name, `an effect of class ${effect} needs the function ${key}`);
+      throw refused(name, `effect '${effect}' requires a function named ${key}`);
   if (effect === 'journal' && !isJson(spec.initialState))
     throw refused(name, 'initialState must be a JSON value');
   const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
@@ -87,7 +88,7 @@ export const buildProcedureRegistry = (
 ): ReadonlyMap<string, Procedure> => {
   const registry = new Map<string, Procedure>();
   for (const procedure of procedures) {
-    if (registry.has(procedure.name)) throw refused(procedure.name, 'is defined twice');
+    if (registry.has(procedure.name)) throw refused(procedure.name, 'the name is defined twice');
     registry.set(procedure.name, procedure);
   }
   return registry;

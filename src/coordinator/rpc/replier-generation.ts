@@ -150,8 +150,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
   if (outcome.kind === 'refused')
     throw new FlockstepError(
       'E_RECORD',
-      `${journal.path}: ${outcome.reason}; restore the journal from a backup, or move it away and lose ` +
-        'its sessions and the state of its procedures',
+      `${journal.path}: ${outcome.reason}; restore the journal from a backup, or move it away, which discards ` +
+        'its record of past calls and the saved state of its procedures',
       { details: { path: journal.path, damaged: outcome.damaged.map(({ line }) => line) } },
     );
   const { table, position, report } = outcome;
@@ -164,7 +164,7 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
         lostSessions,
         lostClients,
       },
-      'the call journal has damaged lines; the affected sessions are lost',
+      'the call journal has damaged lines; the call sessions recorded on them cannot be recovered',
     );
     await journal.setAside(damaged.map(({ text }) => text));
   }

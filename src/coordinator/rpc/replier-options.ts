@@ -76,8 +76,8 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly isAlive?: (endpoint: string) => boolean;
   readonly settings?: Partial<ReplierSettings>;
   /**
-   * Called when a cached reply is sent again, for a call that was retransmitted or has not been
-   * withdrawn.
+   * Called when a cached reply is sent again, because the caller has retransmitted the call or is
+   * still announcing it, which suggests that the first reply was lost.
    */
   readonly onReplayed?: () => void;
   readonly onPoint?: (point: ReplierPoint) => void;
@@ -98,7 +98,8 @@ export const rulesOf = (
     const procedure = procedures.get(name);
     if (procedure?.effect !== 'journal')
       refuseUsage(
-        `the journal holds effects of ${name}, which is not registered as a procedure of class journal`,
+        `the call journal contains state changes for procedure ${name}, ` +
+          `but no procedure of that name is registered with effect 'journal'`,
       );
     return procedure.reduce(state ?? procedure.initialState, effect as object);
   },

@@ -264,7 +264,10 @@ export class Replier {
    */
   private journalFailed(error: unknown): void {
     if (this.generation === null) return;
-    this.context.log.error({ error: messageOf(error) }, 'the journal failed; reopening it');
+    this.context.log.error(
+      { error: messageOf(error) },
+      'could not write to the call journal; reopening it',
+    );
     this.generation.end();
     this.generation = null;
     this.inbox.clear();
@@ -285,7 +288,7 @@ export class Replier {
         return;
       } catch (error) {
         if (!isTransient(error)) return this.fail(error);
-        log.warn({ error: messageOf(error) }, 'the journal cannot be opened yet');
+        log.warn({ error: messageOf(error) }, 'could not open the call journal; retrying');
       }
     }
   }

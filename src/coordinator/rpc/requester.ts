@@ -147,7 +147,11 @@ export class Requester {
     if (this.ready !== null) await this.ready;
     const { signal, deadlineMs = Infinity, guarded = false, cacheThis = true } = options;
     if (signal?.aborted === true)
-      return { kind: 'refused', status: 'CANCELLED', text: 'cancelled before it was sent' };
+      return {
+        kind: 'refused',
+        status: 'CANCELLED',
+        text: 'the call was cancelled before it was sent',
+      };
     this.lastId += 1;
     const id = this.lastId;
     return new Promise((resolve) => {

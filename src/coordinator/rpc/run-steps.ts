@@ -110,7 +110,7 @@ const startStep = (
         outcomeOf(procedure, outcome, null),
       );
     default:
-      return assertNever(procedure, 'class of a procedure');
+      return assertNever(procedure, 'procedure effect class');
   }
 };
 
@@ -128,7 +128,10 @@ const afterThrow = (
   const { generation, log, attemptsMax } = work;
   const { state } = generation;
   const { from, name } = run;
-  log.warn({ from, name, procedure: step.procedure, error: messageOf(error) }, 'a procedure threw');
+  log.warn(
+    { from, name, procedure: step.procedure, error: messageOf(error) },
+    'a called procedure threw an exception',
+  );
   if (run.isOutside) return endWith(markInDoubt(state, run));
   // Never retry a `journal` step: `decide` is pure, so it would throw again, and its request must
   // finish without yielding.
@@ -198,7 +201,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
   while (!generation.hasEnded) {
     try {
       if (procedure?.effect !== 'marked')
-        throw new Error(`${name} is not registered as a procedure of class marked`);
+        throw new Error(`${name} is not registered as a procedure with effect 'marked'`);
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');
@@ -207,7 +210,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
     } catch (error) {
       log.warn(
         { mark, procedure: name, error: messageOf(error) },
-        'could not apply the effect of a procedure yet',
+        'could not apply the effect of a called procedure; retrying',
       );
       await clock.sleep(nextPauseMs(), generation.signal);
     }

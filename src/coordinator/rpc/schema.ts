@@ -30,7 +30,7 @@ export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
   });
   return (schema, what) => {
     if (typeof schema !== 'object' || schema === null || Array.isArray(schema))
-      throw refused(what, 'is not a JSON Schema object');
+      throw refused(what, 'expected a JSON Schema object');
     if ('$async' in schema) throw refused(what, 'a schema must not be asynchronous');
     let validate: ReturnType<typeof ajv.compile>;
     try {

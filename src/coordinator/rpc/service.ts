@@ -209,7 +209,10 @@ export class CallService implements Calls {
     if (!this.mail.hasIncomingCall() || this.replying !== null) return;
     this.replying = this.reply().catch((error: unknown) => {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
-      this.context.ports.log.error({ error: messageOf(error) }, 'no longer answering calls');
+      this.context.ports.log.error(
+        { error: messageOf(error) },
+        'stopped answering calls because of an error',
+      );
     });
   }
 
@@ -225,7 +228,11 @@ export class CallService implements Calls {
     if (!PROCEDURE_NAME.test(procedure))
       refuseUsage(`${JSON.stringify(procedure)} is not a valid procedure name`);
     if (this.isClosed)
-      return { kind: 'refused', status: 'CLOSED', text: 'this master has left its view' };
+      return {
+        kind: 'refused',
+        status: 'CLOSED',
+        text: 'this master has shut down, or the membership has changed',
+      };
     try {
       const steps = [{ step: procedure, arguments: args }];
       // Leave `cacheThis` off: it would make the replier reject any reply that is too large to
@@ -270,12 +277,13 @@ export class CallService implements Calls {
     const { rank, peers } = this.context;
     const isMember = (other: number): boolean => other === rank || peers.ranks.includes(other);
     if (typeof peer === 'number') {
-      if (!isMember(peer)) refuseUsage(`there is no master ${peer} in this view`);
+      if (!isMember(peer))
+        refuseUsage(`cannot call master ${peer}: no current member has that rank`);
       return endpointOfRank(peer);
     }
     const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
     if (named !== null && !isMember(Number(named[1])))
-      refuseUsage(`there is no ${peer} in this view`);
+      refuseUsage(`cannot call ${peer}: no current member has that rank`);
     if (!isEndpoint(peer)) refuseUsage(`${JSON.stringify(peer)} is not a valid endpoint`);
     return peer;
   }
@@ -365,7 +373,7 @@ export class CallService implements Calls {
       const rank = rankOfEndpoint(peer);
       if (!peers.ranks.includes(rank)) continue;
       if (hasMasterExited(peers.frame(rank))) {
-        requester.peerGone(`master ${rank} has ended`);
+        requester.peerGone(`master ${rank} has exited`);
         this.requesters.delete(peer);
         void requester.close();
       }

@@ -78,18 +78,21 @@ const BASE64_LENGTH_MAX = 4 * Math.ceil(TEXT_BYTES_MAX / 3);
 
 /** Fields that carry content inline, with their limits and the alternative for larger content. */
 const LONG_TEXTS = {
-  content: { max: TEXT_BYTES_MAX, instead: 'pass a path' },
-  contentBase64: { max: BASE64_LENGTH_MAX, instead: 'pass a path' },
-  stdout: { max: TEXT_BYTES_MAX, instead: 'write a file to `out`' },
-  stdoutBase64: { max: BASE64_LENGTH_MAX, instead: 'write a file to `out`' },
-  stderr: { max: TEXT_BYTES_MAX, instead: 'write a file to `out`' },
+  content: { max: TEXT_BYTES_MAX, instead: 'pass a file path instead' },
+  contentBase64: { max: BASE64_LENGTH_MAX, instead: 'pass a file path instead' },
+  stdout: { max: TEXT_BYTES_MAX, instead: 'write it to a file in the `out` directory instead' },
+  stdoutBase64: {
+    max: BASE64_LENGTH_MAX,
+    instead: 'write it to a file in the `out` directory instead',
+  },
+  stderr: { max: TEXT_BYTES_MAX, instead: 'write it to a file in the `out` directory instead' },
 } as const;
 
 const validateTextLengths = (request: object): string | null => {
   for (const [name, { max, instead }] of Object.entries(LONG_TEXTS)) {
     const text: unknown = (request as Record<string, unknown>)[name];
     if (typeof text === 'string' && text.length > max)
-      return `${name} is longer than 1 MiB, ${instead}`;
+      return `${name} is longer than 1 MiB; ${instead}`;
   }
   return null;
 };
@@ -113,7 +116,7 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   if (repeated !== null) return refused(`duplicate key ${JSON.stringify(repeated.slice(0, 64))}`);
   if (type === 'hello' && v !== AGENT_VERSION)
     return refused(
-      `version ${JSON.stringify(v) ?? 'none'}; this agent supports version ${AGENT_VERSION}`,
+      `unsupported protocol version ${JSON.stringify(v) ?? 'none'}; this agent supports version ${AGENT_VERSION}`,
     );
   const tooLong = validateTextLengths(value);
   if (tooLong !== null) return refused(`${type}: ${tooLong}`);

@@ -46,9 +46,9 @@ const renderBugReport = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] 
   if (path === null) return [];
   const note = (...children: MarkupChild[]): Markup => tag('p class="quiet"', ...children);
   const command = commandOf(facts.place, bug.id);
-  if (!isShown) return [note('Its report is omitted; ', command, ' prints it.')];
+  if (!isShown) return [note('The crash report is omitted here; ', command, ' prints it.')];
   const head = facts.readHead(path, REPORT_BYTES_SHOWN + 1);
-  if (head === null) return [note('Its report ', tag('code', path), ' cannot be read.')];
+  if (head === null) return [note('The crash report ', tag('code', path), ' cannot be read.')];
   const cut = `Showing the first ${REPORT_BYTES_SHOWN / 1024} KiB; the full report is `;
   return [
     tag(
@@ -85,7 +85,7 @@ const renderBug = (bug: Bug, report: readonly Markup[]): Markup => {
       ...(smallest.signal === null ? [] : row('signal', smallest.signal)),
       ...row('seen', `${seen}; ${plural(inputs.length, 'input')} kept`),
       ...(fixedAt === null ? [] : row('fixed', timeOf(fixedAt))),
-      ...(movedTo.length === 0 ? [] : row('now shows as', tag('code', movedTo.join(', ')))),
+      ...(movedTo.length === 0 ? [] : row('inputs now trigger', tag('code', movedTo.join(', ')))),
       ...row('smallest', tag('code', smallest.path), ` (${plural(smallest.bytes, 'byte')})`),
     ),
     ...report,
@@ -97,7 +97,7 @@ export const renderBugsSection = (facts: BugFacts): string => {
   const { bugs, campaign, place } = facts;
   if (bugs.length === 0) return '';
   const shown = bugs.toSorted((a, b) => rankOf(a) - rankOf(b)).slice(0, BUGS_SHOWN);
-  const more = `${countText(bugs.length - shown.length)} more are omitted; `;
+  const more = `${countText(bugs.length - shown.length)} more bugs are omitted; `;
   return tag(
     'section id="bugs" aria-labelledby="bugs-title"',
     tag('h2 id="bugs-title"', 'Bugs'),
@@ -105,6 +105,6 @@ export const renderBugsSection = (facts: BugFacts): string => {
     ...shown.map((bug, index) =>
       renderBug(bug, renderBugReport(bug, facts, index < REPORTS_SHOWN)),
     ),
-    ...(bugs.length > shown.length ? [tag('p', more, commandOf(place), ' lists all.')] : []),
+    ...(bugs.length > shown.length ? [tag('p', more, commandOf(place), ' lists them all.')] : []),
   ).html;
 };

@@ -25,7 +25,7 @@ const viewEvents = (
     const all = names(members.map(({ incarnation }) => incarnation));
     const parts =
       cause.kind === 'founded'
-        ? [`${all} ${index === 0 ? 'began' : 'resumed'}`]
+        ? [`${all} ${index === 0 ? 'started' : 'resumed'}`]
         : [
             ...(cause.joined.length === 0 ? [] : [`${names(cause.joined)} joined`]),
             ...(cause.left.length === 0 ? [] : [`${names(cause.left)} left`]),

@@ -83,7 +83,7 @@ export const findMastersWithGaps = async (
 
 /** `line` is the command line that the user can run to get the missing output. */
 export const gapWarning = (flag: OutputFlag, line: string): string => {
-  const cause = 'a master of this job was interrupted, or could not write';
+  const cause = 'a master of this job was interrupted or had a write error';
   return flag === 'print'
     ? `--print may have skipped items that had finished: ${cause}. \`${line}\` prints the whole output`
     : `--joblog may be missing items that had finished: ${cause}. \`${line}\` lists every item`;

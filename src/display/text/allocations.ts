@@ -19,14 +19,16 @@ const reasonsText = ({ reasons, startsAt }: Allocations): string => {
   const named = reasons
     .slice(0, REASONS_SHOWN)
     .map(({ reason, count }) => (reasons.length === 1 ? reason : `${count} ${reason}`));
-  return `${named.join(', ')}${startsAt === undefined ? '' : `; expected at ${startsAt}`}`;
+  return `${named.join(', ')}${startsAt === undefined ? '' : `; expected to start at ${startsAt}`}`;
 };
 
 export const allocationsText = (allocations: Allocations): string => {
   const { system, running, suspended = 0, waiting, trouble, lastEnd } = allocations;
   if (trouble !== undefined) return `unknown (${system} is not responding: ${trouble})`;
-  if (allocations.isDeferred === true) return 'none until an earlier step asks for them';
-  if (running + waiting === 0) return `none is left${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
+  if (allocations.isDeferred === true)
+    return 'none yet; an earlier pipeline step will request them';
+  if (running + waiting === 0)
+    return `none running or queued${lastEnd === undefined ? '' : `: ${lastEnd}`}`;
   const queued =
     waiting === 0 ? '' : `, ${waiting} queued (${system}: ${reasonsText(allocations)})`;
   const stopped = suspended === 0 ? '' : `, ${suspended} suspended by ${system}`;
@@ -44,7 +46,7 @@ export const areAllStuck = ({ running, waiting, reasons }: Allocations): boolean
 const hasExceededMemory = ({ lastEnd }: Allocations): boolean =>
   lastEnd !== undefined && isOutOfMemoryEnd(lastEnd);
 
-const GENERAL_REMEDY = 'Submit again with different limits.';
+const GENERAL_REMEDY = 'Submit again with different resource limits.';
 
 /** Whether batch jobs that are queued for this reason need manual intervention to start. */
 const needsAction = ({ isStuck, remedy }: Allocations['reasons'][number]): boolean =>
@@ -105,8 +107,11 @@ const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): st
   const how =
     option === undefined
       ? 'a --partition or --batch-option that excludes the faulty host'
-      : `${option} for the faulty host`;
-  return `Its batch job is not replaced. Submit again with ${how}; if that host is in use, stop the job first.`;
+      : `${option} to avoid the faulty host`;
+  return (
+    `The refused host's batch job will not be replaced. Submit again with ${how}; ` +
+    'if the job is still running on the faulty host, stop the job first.'
+  );
 };
 
 /**
@@ -154,7 +159,7 @@ const causeOf = (allocations: Allocations): ReportedCause => {
     return jobCause(
       'queued',
       text,
-      `Try again as the user who submitted them, on a host that can reach ${system}.`,
+      `Try again as the user who submitted the batch jobs, on a host that can reach ${system}.`,
     );
   if (hasExceededMemory(allocations))
     return jobCause(
@@ -170,7 +175,7 @@ const causeOf = (allocations: Allocations): ReportedCause => {
     );
   const cause = reasons.some(needsAction) ? 'never-starts' : 'queued';
   const conclusion = reasons.some(({ isStuck }) => isStuck)
-    ? 'They cannot start as submitted. '
+    ? 'The batch jobs cannot start as submitted. '
     : '';
   return jobCause(cause, text, `${conclusion}${remedyOf(allocations)}`);
 };
@@ -195,14 +200,14 @@ const withRemedy = (
   const remedies: Partial<Record<ReportedCause['cause'], string>> = {
     'refused-hosts': refusalAdvice(allocations, adviceOf),
     'lost-hosts':
-      'The batch job of a failed node is replaced; repeat the submit command to add missing nodes.',
+      'Failed nodes are replaced automatically; if any are still missing, repeat the submit command.',
   };
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
 
 const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): ReportedCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
-  return [...causes, jobCause('refused-hosts', `A node was refused: ${refusal}`)];
+  return [...causes, jobCause('refused-hosts', `A node was not allowed to join: ${refusal}`)];
 };
 
 /**

@@ -47,8 +47,9 @@ export const findingsText = (campaign: Campaign): string => {
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `${plural(discardedFindings, 'finding')} not kept: duplicate path, or bug has enough inputs`,
-    unexamined !== 0 && `${crashesText(unexamined)} not examined: the same edges as a frequent bug`,
+      `${plural(discardedFindings, 'finding')} discarded: duplicate code path, or the bug's input limit was reached`,
+    unexamined !== 0 &&
+      `${crashesText(unexamined)} not examined: same coverage as a frequently seen bug`,
   ]);
 
 /** `jobArguments` are the command-line arguments that identify the job. */
@@ -70,7 +71,7 @@ export const campaignBrief = ({ edges, bugs, crashes, hangs }: Campaign): string
   ].join(', ');
 
 export const newBugsText = ({ count, id, title }: NewBugs): string =>
-  `${count === 1 ? 'new bug' : `${count} new bugs, the last is`} ${id}: ${formatBugTitle(title)}`;
+  `${count === 1 ? 'new bug' : `${count} new bugs, most recently`} ${id}: ${formatBugTitle(title)}`;
 
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
@@ -79,7 +80,7 @@ const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzz
 export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']): string[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;
-  const last = seconds === undefined ? '' : `, the last new one ${duration(seconds)} ago`;
+  const last = seconds === undefined ? '' : `, last new edge found ${duration(seconds)} ago`;
   const imports = imported === 0 ? '' : `; ${plural(imported, 'import')}`;
   return compact([
     `edges  ${edges}${last}`,
@@ -98,18 +99,19 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
   if (executions === 0) return [];
   if (kept + discarded + crashes + hangs === 0)
     return [
-      'no execution produced a child: a target must be built with SymCC, run without',
-      'SYMCC_NO_SYMBOLIC_INPUT, and open {}; pass --stdin only if it reads standard input instead.',
-      'Any other executor must write into {out}.',
-      'Once that is corrected, --rerun all runs the seeds again',
+      'the executor generated no new inputs. Check that the target is built with SymCC,',
+      'that SYMCC_NO_SYMBOLIC_INPUT is unset, and that the target reads its input file.',
+      'The file is passed as {}; pass --stdin only if the target reads standard input instead.',
+      'An executor other than SymCC must write its new inputs into {out}.',
+      'After fixing this, pass --rerun all to run the seeds again',
     ];
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
-      'no child reached new coverage. If all inputs look alike to the coverage build,',
-      "pass its arguments, as in --coverage './app-afl -x {}', or --stdin for standard input.",
-      'Once that is corrected, --rerun all runs the seeds again',
+      'no child reached new coverage. The coverage build may not be reading its input:',
+      "pass its arguments, as in --coverage './app-afl -x {}', or --stdin if it reads standard input.",
+      'After fixing this, pass --rerun all to run the seeds again',
     ];
   return edges === 0 && kept > 0
-    ? ['no coverage data, so all distinct children were kept: pass --coverage']
+    ? ['no coverage data, so all distinct children were kept: pass --coverage to filter them']
     : [];
 };

@@ -40,7 +40,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
 const freedLines = ({ freed, dryRun }: Collection): string[] => {
   if (freed === undefined || freed.inodes === 0) return [];
   const { bytes, inodes, linkedBytes } = freed;
-  const linked = `; ${bytesText(linkedBytes)} of that stays in use through hard links, as in an export`;
+  const linked = `; ${bytesText(linkedBytes)} of that stays on disk because of other hard links (such as exports)`;
   const amount = `${bytesText(bytes)} and ${plural(inodes, 'inode')} of results`;
   const text = dryRun
     ? `would free ${amount} (not counting emptied directories)`
@@ -62,7 +62,9 @@ export const formatGcReport = (record: Collection): string => {
     ...abridgeList(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
-    ...(record.budgetEnded ? ['  the limit was reached; repeat the command to continue'] : []),
+    ...(record.budgetEnded
+      ? ['  stopped at the limit for one cleanup pass; repeat the command to continue']
+      : []),
     ...spaceLines(record),
     '',
   ].join('\n');

@@ -134,7 +134,7 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
   const where = printable(record.directory);
   const suffix = `(${duration(record.elapsedMs / 1000)}, exit ${record.exitCode})`;
   const isProved = !record.findings.some(({ code }) => code === 'lock-unproven');
-  const how = isProved ? 'tested with two mounts' : 'as far as one host can tell';
+  const how = isProved ? 'tested with two mounts' : 'tested from this host only';
   const several = 'for masters on several hosts';
   if (
     record.exitCode > 1 &&
@@ -145,14 +145,14 @@ const formatConclusion = (record: Doctor, colour: boolean): string => {
     return `${where} ${paint(`needs --lock ${record.lock}`, 'yellow', colour)} ${several} ${suffix}`;
   switch (record.verdict) {
     case 'fit':
-      return `${where} ${paint('is fit', 'green', colour)} ${several}, ${how} ${suffix}`;
+      return `${where} ${paint('is suitable', 'green', colour)} ${several}, ${how} ${suffix}`;
     case 'remarks':
-      return `${where} ${paint('is fit, with remarks', 'yellow', colour)}, ${several}, ${how} ${suffix}`;
+      return `${where} ${paint('is suitable, with caveats', 'yellow', colour)}, ${several}, ${how} ${suffix}`;
     case 'unfit': {
       const local = paint('is usable only by masters on this host', 'yellow', colour);
       return isForOneHost(record)
         ? `${where} ${local}: other hosts do not share it ${suffix}`
-        : `${where} ${paint('is NOT fit', 'red', colour)} ${several} ${suffix}`;
+        : `${where} ${paint('is NOT suitable', 'red', colour)} ${several} ${suffix}`;
     }
     case 'unusable':
       return `${where} ${paint('cannot be used', 'red', colour)} ${suffix}`;
@@ -170,14 +170,15 @@ const mountRows = (label: string, mount: Doctor['mount']): string[] => {
   ];
   return [
     `  ${label.padEnd(10)}${printable(parts.join(', '))}`,
-    `  ${'options'.padEnd(10)}${printable(telling.join(',') || 'none that matter')}`,
+    `  ${'options'.padEnd(10)}${printable(telling.join(',') || 'none relevant')}`,
   ];
 };
 
 const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
   flock: 'flock, which jobs use by default',
-  fcntl: 'fcntl: pass `--lock fcntl` to `qualify`; jobs switch to it if flock is local or missing',
-  names: 'names: pass `--lock names` to `qualify` and to jobs, or change the mount',
+  fcntl:
+    'fcntl: pass `--lock fcntl` to `qualify`; jobs use it automatically if flock is host-local or unsupported',
+  names: 'names: pass `--lock names` to `qualify` and to every job, or enable locking on the mount',
 };
 
 const lockRows = ({ lock }: Doctor): string[] =>

@@ -47,7 +47,7 @@ export const bugStateOf = ({ kind, fixedAt, movedTo }: Bug): ListedBug['state'] 
 const movedText = ({ movedTo }: ListedBug, { idCharacters }: FindingsView): string =>
   movedTo.length === 0
     ? ''
-    : `; its inputs now show ${movedTo.map((id) => id.slice(0, idCharacters)).join(', ')}`;
+    : `; its inputs now trigger bug ${movedTo.map((id) => id.slice(0, idCharacters)).join(', ')}`;
 
 const stateText = ({ state }: ListedBug): string =>
   state === 'unreproduced' ? 'not reproduced' : state;
@@ -103,9 +103,9 @@ const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] =>
 const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `not kept:   ${plural(discardedFindings, 'input')} with a duplicate code path or over a limit`,
+      `discarded:  ${plural(discardedFindings, 'input')} (duplicate code path, or the bug's input limit was reached)`,
     unexamined !== 0 &&
-      `unexamined: ${plural(unexamined, 'input')} that crashed with the same edges as a frequent bug`,
+      `unexamined: ${plural(unexamined, 'input')} that crashed with the same coverage as a frequently seen bug`,
   ]);
 
 const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): string[] => {
@@ -114,7 +114,9 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
   const kept = `${crashesText(crashes)}, ${plural(hangs, 'hang')}`;
   return seen === crashes + hangs
     ? []
-    : [`count:      ${seen} in all; status counts only the kept inputs that still fail: ${kept}`];
+    : [
+        `count:      ${seen} in total; \`flockstep status\` counts only saved inputs that still fail: ${kept}`,
+      ];
 };
 
 const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): string[] =>
@@ -175,7 +177,7 @@ export const formatBugDetails = (bug: ListedBug, view: FindingsView): string => 
     bug.hint !== undefined && `hint:       ${bug.hint}`,
     `report:     ${report ?? 'none'}`,
     `input:      ${bug.input} (${sizeText(bug.bytes)})`,
-    `reproduce:  ${bug.command ?? 'run your target on that input; the job does not record its command'}`,
+    `reproduce:  ${bug.command ?? 'run your target on the input above (the job did not record the command)'}`,
     state === 'open' && !isMinimized && view.canMinimize && `minimise:   ${shrink}`,
   ]);
   return textOf(lines);

@@ -235,7 +235,9 @@ const lastWaitsText = ({ members }: GroupStatus): string => {
     ([object, ranks]) =>
       `${ranksText(ranks)} ${ranks.length === 1 ? 'was' : 'were'} waiting ${object}`,
   );
-  return texts.length === 0 ? '' : `At the end, ${texts.slice(0, SENTENCES_MAX).join('; ')}.`;
+  return texts.length === 0
+    ? ''
+    : `When the group stopped, ${texts.slice(0, SENTENCES_MAX).join('; ')}.`;
 };
 
 /** For example "3 members: 2 waiting, 1 computing". */
@@ -260,14 +262,16 @@ export const groupHeadline = ({ members, deadlock }: GroupStatus): string => {
 export const iterationText = (iteration: NonNullable<Status['iteration']>): string => {
   const { round, members, storedRound, storedSecondsAgo, finished } = iteration;
   const which = finished
-    ? `the last state, of round ${storedRound},`
+    ? `the final state (round ${storedRound})`
     : `the state of round ${storedRound}`;
   const stored =
     storedSecondsAgo === undefined
       ? 'no state is stored yet'
       : `${which} was stored ${formatRoughDuration(storedSecondsAgo)} ago`;
   if (round !== undefined) return `round ${round} with ${plural(members, 'member')}; ${stored}`;
-  return storedSecondsAgo === undefined ? stored : `${stored} by a group of ${members}`;
+  return storedSecondsAgo === undefined
+    ? stored
+    : `${stored} by a group of ${plural(members, 'member')}`;
 };
 
 const activityOf = (member: GroupMemberStatus): string => {

@@ -117,7 +117,7 @@ const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
   if (state === 'running')
     return proof === null || proof.error === ''
       ? []
-      : [{ text: `the proof of the lock failed: ${proof.error}`, how: 'red' }];
+      : [{ text: `the lock proof failed: ${proof.error}`, how: 'red' }];
   const last = { text: `results:  ${results}` };
   if (abort === null) return [last];
   return [
@@ -237,7 +237,7 @@ const HELP: readonly string[] = [
   'q, ctrl-c         quit; the job continues',
   'ctrl-z            suspend',
   '',
-  'busy      commands that are running, out of all workers',
+  'busy      running commands / total workers',
   'seen      time since the last heartbeat',
   'slowest   the item that has been running for the longest time',
 ];
@@ -262,7 +262,7 @@ export const outputLines = ({ title, lines, below }: OutputScreen, size: Size): 
   const shown = lines.slice(Math.max(0, end - room), end);
   return filled(
     [{ text: title, how: 'bold' }, ...shown.map((text) => ({ text }))],
-    `line ${end} of ${lines.length}   up/down, page up/down   r read again   q back`,
+    `line ${end} of ${lines.length}   up/down, page up/down   r reload   q back`,
     size,
   );
 };

@@ -119,7 +119,7 @@ export const hostTable = (
 
 const textsOf = (row: HostRow): HostTexts => {
   const { host, masters, silent, slowest } = row;
-  const lost = masters === 1 ? 'no heartbeat' : `${silent} of ${masters} masters are silent`;
+  const lost = masters === 1 ? 'no heartbeat' : `${silent} of ${masters} masters have no heartbeat`;
   const item =
     slowest === null
       ? ''

@@ -70,12 +70,12 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
   return [
     {
       name: 'flockstep_items',
-      help: 'Items of the whole job by state.',
+      help: 'Number of items in the whole job, by state.',
       samples: areKnown ? by('state', items) : [],
     },
     {
       name: 'flockstep_items_ended_per_second',
-      help: 'Items of the whole job that finished per second over the last minute.',
+      help: 'Items finished per second across the whole job, averaged over the last minute.',
       samples: one(recent === null || recent.ms === 0 ? null : (1000 * recent.ended) / recent.ms),
     },
     {
@@ -95,17 +95,17 @@ const metricsOf = (facts: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_command_failures_total',
-      help: 'Commands of this process that failed; an item may have several attempts.',
+      help: 'Number of failed command attempts in this process. Each retry counts separately.',
       samples: one(figures.failures),
     },
     {
       name: 'flockstep_command_seconds_total',
-      help: 'Time that the commands of this process took.',
+      help: 'Run time of the commands started by this process.',
       samples: one(figures.commandMs / 1000),
     },
     {
       name: 'flockstep_proof_age_seconds',
-      help: 'Time since the last proof of the lock that succeeded. A failed proof does not reset it.',
+      help: 'Time since the last successful lock proof. A failed proof does not reset it.',
       samples: one(proofAgeSeconds),
     },
     {
@@ -129,7 +129,7 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
   return [
     {
       name: 'flockstep_proof_generation',
-      help: 'Number of the last completed lock proof, successful or not. Resets to 0 when the masters change.',
+      help: 'Sequence number of the last completed lock proof, even if it failed. Resets to 0 when the masters change.',
       samples: one(generation),
     },
     {
@@ -139,22 +139,22 @@ const renewalMetrics = ({ figures: { renewals } }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_renewal_successes_total',
-      help: 'Renewals that proved the lock.',
+      help: 'Number of successful lock proof renewals.',
       samples: one(successes),
     },
     {
       name: 'flockstep_renewal_failures_total',
-      help: 'Renewals that failed or timed out.',
+      help: 'Number of lock proof renewals that failed or timed out.',
       samples: one(failures),
     },
     {
       name: 'flockstep_renewal_seconds_total',
-      help: 'Time that all renewals took.',
+      help: 'Total time spent renewing the lock proof.',
       samples: one(rounded(renewals.totalSeconds)),
     },
     {
       name: 'flockstep_renewal_last_duration_seconds',
-      help: 'Time that the last renewal took.',
+      help: 'Duration of the last lock proof renewal.',
       samples: one(renewals.lastSeconds === 0 ? null : rounded(renewals.lastSeconds)),
     },
     {
@@ -170,12 +170,12 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
   return [
     {
       name: 'flockstep_calls_resent_total',
-      help: 'Times that this process resent a call because no reply arrived.',
+      help: 'Number of remote calls that this process resent because no reply arrived.',
       samples: one(calls.resent),
     },
     {
       name: 'flockstep_replies_from_cache_total',
-      help: 'Times that this process sent a cached reply again instead of running its call.',
+      help: 'Number of duplicate remote calls that this process answered from its reply cache.',
       samples: one(calls.replayed),
     },
     {
@@ -185,7 +185,7 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
     },
     {
       name: 'flockstep_reply_cache_max_bytes',
-      help: 'Upper bound on the size of the reply cache, with the largest cacheable reply in every slot.',
+      help: 'Maximum possible size of the cache of replies to remote calls.',
       samples: one(calls.cachedBytesMax),
     },
   ];
@@ -215,7 +215,7 @@ const campaignMetrics = ({ campaign, exitStatus }: MetricsFacts): readonly Metri
     },
     {
       name: 'flockstep_findings',
-      help: 'Findings of the whole job by kind.',
+      help: 'Number of findings in the whole job, by kind (crash or hang).',
       samples: by('kind', { crash: crashes, hang: hangs }),
     },
     {
@@ -234,7 +234,7 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
   return [
     {
       name: 'flockstep_bugs',
-      help: 'Bugs of the whole job by state.',
+      help: 'Number of bugs in the whole job, by state (open or fixed).',
       samples: by('state', { open, fixed: fixedBugs }),
     },
     {
@@ -246,17 +246,17 @@ const bugMetrics = ({ campaign }: MetricsFacts): readonly Metric[] => {
     },
     {
       name: 'flockstep_unreproduced_crashes',
-      help: 'Crashes of the whole job that could not be reproduced.',
+      help: 'Number of crashes in the whole job that could not be reproduced.',
       samples: one(unreproduced),
     },
     {
       name: 'flockstep_discarded_findings',
-      help: 'Crashes and hangs of the whole job that were discarded because of a limit.',
+      help: 'Number of crashes and hangs in the whole job that were discarded because a storage limit was reached.',
       samples: one(discardedFindings),
     },
     {
       name: 'flockstep_unexamined_crashes',
-      help: 'Crashes of the whole job that were neither run again nor kept.',
+      help: 'Number of crashes in the whole job that were discarded without being rerun for analysis.',
       samples: one(unexamined),
     },
   ];

@@ -106,7 +106,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'waiting':
       return event.why;
     case 'joined':
-      return `${plural(event.size, 'master')} met: ${event.resumed ? 'resuming' : 'starting'} the job`;
+      return `${plural(event.size, 'master')} connected: ${event.resumed ? 'resuming' : 'starting'} the job`;
     case 'view': {
       const { joined, left, evicted } = event;
       const parts = [
@@ -125,7 +125,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'renewed':
       return event.verified
         ? null
-        : `the lock of the shared directory could not be proved again (${duration(event.elapsedMs / 1000)})`;
+        : `the periodic lock proof failed on the shared directory (${duration(event.elapsedMs / 1000)})`;
     case 'renewals': {
       const { generation, earlier } = event.metrics;
       const before =
@@ -134,7 +134,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
           : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
       const odd =
         event.quarantined === 0 ? '' : `, ${plural(event.quarantined, 'invalid request')} ignored`;
-      return `lock renewals: generation ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
+      return `lock renewals: latest proof number ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
     }
     case 'refused-input':
       return `input refused: ${printable(event.name)}: ${printable(event.text)}`;
@@ -165,7 +165,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
     case 'draining':
       return `stopping: ${printable(event.why)}`;
     case 'quiescent':
-      return `all masters agree that nothing is left (${duration(event.elapsedMs / 1000)})`;
+      return `all masters agree that no work remains (${duration(event.elapsedMs / 1000)})`;
     case 'progress':
       return null;
   }

@@ -82,7 +82,9 @@ export const qualificationOf = (
 };
 
 const formatConclusion = (record: Qualification, colour: boolean): string => {
-  const synthetic = record.syntheticTopology ? ' (simulated hosts: not a proof)' : '';
+  const synthetic = record.syntheticTopology
+    ? ' (simulated hosts: locking between real hosts was not tested)'
+    : '';
   const time = duration(record.elapsedMs / 1000);
   const suffix = `(${time}, exit ${record.exitCode})`;
   const masters = plural(record.masters, 'master');
@@ -92,7 +94,7 @@ const formatConclusion = (record: Qualification, colour: boolean): string => {
     return `${paint(text, 'green', colour)} ${suffix}`;
   }
   if (record.exitCode === 1) {
-    const text = `unverified: ${masters} on one client, nothing to prove across hosts`;
+    const text = `unverified: ${masters} on one client, so locking between hosts was not tested`;
     return `${paint(text, 'yellow', colour)} ${suffix}`;
   }
   const refused = `lock NOT qualified${withKind(record.lock)}`;
@@ -127,7 +129,7 @@ const generationRow = ({ generations }: Qualification): string[] => {
   const middle = times[Math.floor(times.length / 2)] ?? 0;
   const verified = generations.filter((generation) => generation.verified).length;
   return [
-    `  renewals    ${verified} of ${generations.length} generations verified, ` +
+    `  renewals    ${verified} of ${generations.length} lock proofs passed, ` +
       `median ${milliseconds(middle)}, slowest ${milliseconds(times.at(-1) ?? 0)}`,
   ];
 };

@@ -93,7 +93,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
   if (concernsOtherItems(report, context))
-    return ['green', 'the named items are done', `; the job has ${briefStateOf(report)}`];
+    return ['green', 'the requested items are done', `; the job has ${briefStateOf(report)}`];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');
@@ -187,7 +187,9 @@ const failedRows = (report: Report, context: TextContext): string[] => {
     ...shown.map((group) => failureRow(group, context)),
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
     ...(hasLogs ? [`logs:             ${logs}`] : []),
-    ...[...remedies].map((advice) => `to remake their inputs first, ${printable(advice)}`),
+    ...[...remedies].map(
+      (advice) => `to remake the inputs of these items first, ${printable(advice)}`,
+    ),
     'run them again:   the same command with --retry-failed',
   ];
 };
@@ -222,9 +224,11 @@ const proofText = (report: Report): string => {
   const masters = plural(report.masters, 'master');
   if (report.clients === 0) return `${masters}; the lock was not proved`;
   if (!report.verified && report.clients === 1)
-    return `${masters} on one client: unverified (nothing to prove across hosts)`;
+    return `${masters} on one client: unverified (locking between hosts was not tested)`;
   const state = report.verified ? 'verified' : 'NOT verified';
-  const synthetic = report.syntheticTopology ? ' (simulated hosts: not a proof)' : '';
+  const synthetic = report.syntheticTopology
+    ? ' (simulated hosts: locking between real hosts was not tested)'
+    : '';
   return `${masters}, lock ${state} across ${plural(report.clients, 'client')}${withKind(report.lock)}${synthetic}`;
 };
 
@@ -250,7 +254,12 @@ const detailRows = (report: Report): string[] => {
   const facts: [string, string][] = [
     ['attempts', `${report.attempts} in this run; ${refused}`],
     ['masters', proofText(report)],
-    ['end', report.quiescence === null ? 'not agreed' : 'all masters agreed that nothing is left'],
+    [
+      'end',
+      report.quiescence === null
+        ? 'completion was not confirmed'
+        : 'all masters agreed that no work remains',
+    ],
     ['epoch', epoch === null ? '' : `${epoch}${report.resumed ? ' (resumed)' : ''}`],
   ];
   return [...facts.map(([key, value]) => `  ${key.padEnd(10)}${value}`), ...masterRows(report)];

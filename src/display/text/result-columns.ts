@@ -165,7 +165,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'last',
-    help: 'last line of output; of standard error after a failure; the value of a Python call',
+    help: 'last line of stdout, or of stderr if the item failed; for a Python call, its return value',
     value: lastOf,
     shown: (row) => lastOf(row) || row.reason,
     keepsName: true,
@@ -191,7 +191,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   { name: 'path', value: ({ path }) => path, keepsName: true },
   {
     name: 'current',
-    help: 'whether the last run with input options selected the item',
+    help: 'whether the item is among the most recently specified inputs',
     value: ({ current }) => (current ? 'yes' : 'no'),
     inTable: () => (row) => !row.current,
     inData: 'always',
@@ -208,7 +208,7 @@ export const BUILT_IN_COLUMNS: readonly BuiltInColumn[] = [
   },
   {
     name: 'cause',
-    help: 'how the last attempt failed: exit, signal, timeout or memory; or adopted',
+    help: 'how the last attempt failed: exit, signal, timeout or memory; adopted if --touch accepted existing output',
     value: ({ cause }) => cause,
     inTable: () => (row) => row.cause === 'memory' || row.cause === 'timeout',
     inData: 'always',

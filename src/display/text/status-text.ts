@@ -48,9 +48,9 @@ export const isGroupWithoutItems = ({ group, iteration, items }: Status): boolea
 
 const stateText = (status: Status): string => {
   const { state, paused } = status;
-  if (isStopping(status)) return 'stopping once its commands have finished';
+  if (isStopping(status)) return 'stopping once the running commands have finished';
   if (state === 'resumable' && status.allocations?.trouble !== undefined)
-    return 'no master is running, and whether batch jobs are queued is unknown';
+    return 'no master is running; could not check the scheduler for queued batch jobs';
   if (status.group?.interrupted === true && !hasOpenItems(status))
     return 'interrupted before its programs had finished';
   if (state === 'failed' && status.items.items === 0) return 'ended by a failure';
@@ -66,11 +66,11 @@ export const headline = (status: Status): string => {
   const { run, state, masters } = status;
   const seen = Math.min(...masters.map(({ silentSeconds = 0 }) => silentSeconds));
   if (state === 'resumable' && masters.some(({ stopped }) => stopped === true))
-    return `flockstep: run ${run}: suspended by a signal; SIGCONT continues it`;
+    return `flockstep: run ${run}: suspended by a signal; send SIGCONT to resume it`;
   if (status.joining !== undefined) return `flockstep: ${status.joining}`;
   const isNow = state !== 'running' || seen < NOW_SECONDS;
   const which = run === null ? '' : `run ${run}: `;
-  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, seen ${formatRoughDuration(seen)} ago`}`;
+  return `flockstep: ${which}${stateText(status)}${isNow ? '' : `, last heartbeat ${formatRoughDuration(seen)} ago`}`;
 };
 
 /** The rate and the remaining time; '' if neither is known. */
@@ -98,7 +98,7 @@ const itemsLine = (status: Status): string => {
 };
 
 const delayedLine = (count: number): string =>
-  `         ${count} ${count === 1 ? 'waits' : 'wait'} for another attempt (--retry-delay)`;
+  `         ${count} ${count === 1 ? 'item is' : 'items are'} waiting to be retried (--retry-delay)`;
 
 /**
  * Counts the items that `submit` found, for a job that has not started yet. Any failed item at this
@@ -187,7 +187,7 @@ const LINE_CHARACTERS_SHOWN = 2_000;
  */
 const truncateCommandLine = (text: string): string =>
   text.length > LINE_CHARACTERS_SHOWN
-    ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (--json has the rest)`
+    ? `${text.slice(0, LINE_CHARACTERS_SHOWN)} … (truncated; use --json for the full command)`
     : text;
 
 /**
@@ -201,7 +201,9 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   return [
     `  in     ${directory}`,
     `  line   ${truncateCommandLine(text)}`,
-    ...(inputsFrom === undefined ? [] : [`  inputs of ${truncateCommandLine(inputsFrom)}`]),
+    ...(inputsFrom === undefined
+      ? []
+      : [`  inputs from the earlier command: ${truncateCommandLine(inputsFrom)}`]),
     ...(moved === true ? [`         check these paths: the job has moved from ${job}`] : []),
   ].map(printable);
 };

@@ -76,7 +76,7 @@ export const whyWithSteps = (
   if (from.problems.length > 0) {
     const isOpen = from.problems.some(({ kind }) => kind === 'unfinished');
     const { remedy } = ERRORS[isOpen ? 'E_EARLIER_UNFINISHED' : 'E_EARLIER_FAILED'];
-    const text = `It is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
+    const text = `The job is incomplete: ${from.problems.map((each) => each.text).join('; ')}.`;
     const cause = jobCause('earlier-step', text, remedy);
     return { ...why, exitCode: 1, causes: [cause, ...without(['finished'])] };
   }

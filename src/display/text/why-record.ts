@@ -59,8 +59,8 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   causes: [
     jobCause(
       'hanging-files',
-      `The file system does not answer: ${printable(step)} has not returned for ` +
-        `${waitedMs / 1000} s, and was abandoned.`,
+      `The file system does not answer: ${printable(step)} timed out after ` +
+        `${waitedMs / 1000} s.`,
       'Check that its server is up and reachable from this host.',
     ),
   ],

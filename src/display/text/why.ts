@@ -38,10 +38,10 @@ const nameOf = ({ rank, host, pid }: MasterFacts): string =>
   `Master ${rank} on ${host} (pid ${pid})`;
 
 const whenReassigned = (backMs: number | null): string => {
-  if (backMs === null) return 'when it counts as lost (--member-ttl)';
+  if (backMs === null) return 'when the master is presumed dead (--member-ttl)';
   return backMs === 0
     ? 'now, or within 2 minutes if they have just recovered from an outage'
-    : `in about ${seconds(backMs)}, when it counts as lost (--member-ttl)`;
+    : `in about ${seconds(backMs)}, when the master is presumed dead (--member-ttl)`;
 };
 
 /** How long a master has been silent, and what that means for its items. */
@@ -53,14 +53,14 @@ const describeSilence = ({
   const items =
     held === 0
       ? 'It has no items.'
-      : `It has ${plural(held, 'item')}; others get ${held === 1 ? 'it' : 'them'} ${whenReassigned(backMs)}.`;
+      : `It has ${plural(held, 'item')}, which other masters will take over ${whenReassigned(backMs)}.`;
   const lock = locks === null ? '' : `It holds a lock that others are waiting for (${locks}).`;
   const silence = `Its last heartbeat was ${seconds(silentMs)} ago.`;
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
 
 const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
-  `master ${rank} on ${host} noted ${seconds(agoMs)} ago: ${text}`;
+  `master ${rank} on ${host} reported ${seconds(agoMs)} ago: ${text}`;
 
 /** Describes masters whose processes have disappeared without recording an exit. */
 const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
@@ -68,7 +68,7 @@ const goneText = ([first, ...others]: readonly MasterFacts[]): string => {
   const more =
     others.length === 0 ? '' : ` ${plural(others.length, 'other master')} exited the same way.`;
   return (
-    `${nameOf(first)} exited without recording why, as if killed: there is no such process. ` +
+    `${nameOf(first)} exited without recording why and was probably killed: its process is gone. ` +
     `Its last heartbeat was ${seconds(first.silentMs)} ago.${more}`
   );
 };
@@ -118,18 +118,18 @@ const proofRemedy = (
     hosts.length > 1 ? `each of the hosts (${someOf(hosts)})` : 'two hosts or through two mounts';
   const isLocal = isLocalOrMissing(decodeProofFailure(reported));
   return [
-    'Have the lock of the file system repaired, or the proof may fail again. ',
-    ...(isLocal ? [] : [`This checks the mount of one host:${commandLine('doctor', dir)}`]),
+    'Ask your administrator to fix locking on this file system, or the proof may fail again. ',
+    ...(isLocal ? [] : [`To check the mount on one host, run:${commandLine('doctor', dir)}`]),
     `To test the lock, run this at the same time on ${where}:`,
     commandLine('qualify', ...place, '--size', size, '--lock', lock),
     'When it passes, start the masters again; finished items are kept. ',
     ...(isLocal && lock !== 'names'
       ? [
-          'Without a repair, try --lock names, which needs no kernel lock: first in that test, ',
+          'If locking cannot be fixed, try --lock names, which needs no kernel lock: first in the test above, ',
           "then for all masters (lock: 'names' in a program). ",
         ]
       : []),
-    `This shows the evidence of the failed proof:${commandLine('inspect', evidence)}`,
+    `To see details of the failed proof, run:${commandLine('inspect', evidence)}`,
   ]
     .join('')
     .trimEnd();
@@ -168,7 +168,7 @@ const failureOf = (
 const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-client'>): CauseText => {
   const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
   const each = clients.map(({ rank, ms, beforeMs }) => {
-    const before = beforeMs === null ? '' : `, earlier ${beforeMs} ms`;
+    const before = beforeMs === null ? '' : `, previously ${beforeMs} ms`;
     return `${hostOf(rank)} (master ${rank}) ${ms} ms${before}`;
   });
   const hosts = [
@@ -179,8 +179,8 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
       `${clients.length === 1 ? 'A client is' : 'Clients are'} slow to see what others write.`,
       `In the last proof of the lock, confirming a write took: ${someOf(each)}.`,
       areAll &&
-        `Master 0 on ${hostOf(0)} measures this, so it or the file server may be the slow one.`,
-      `Results wait if a renewal takes more than ${seconds(deadlineMs)}.`,
+        `Master 0 on ${hostOf(0)} took these measurements, so the delay may be on that host or the file server.`,
+      `Saving results is delayed if a lock proof renewal takes more than ${seconds(deadlineMs)}.`,
     ]).join(' '),
     remedy: `Check the load, the network and the mount of ${someOf(hosts)}.`,
   };
@@ -207,14 +207,14 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const effect = waits.every(({ type }) => type === 'lock')
     ? 'its locks are released, and the others continue'
     : 'the operations that wait for it fail, and the others can recover';
-  return `Check ${someOf([...new Set(hosts)])}. Once a silent member counts as lost (--member-ttl), ${effect}.`;
+  return `Check ${someOf([...new Set(hosts)])}. Once a silent member is presumed dead (--member-ttl), ${effect}.`;
 };
 
 const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
   const awaited = new Set(members.flatMap(({ waits }) => waits.flatMap(({ ranks }) => ranks)));
   const member = members.find(({ state, rank }) => state === 'computes' && awaited.has(rank));
   if (members.every(({ waits, locks }) => waits.length === 0 && locks === undefined))
-    return 'If the programs should have exited: a TypeScript program keeps running until it calls leave().';
+    return 'If the programs should have exited, check that they call leave(): TypeScript programs run until they do.';
   return member === undefined
     ? ''
     : `If rank ${member.rank} should be done by now, check its program: ` +
@@ -250,8 +250,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'nobody-works': (cause, place) => {
     if (cause.isRetired === true)
       return {
-        text: 'The job was retired.',
-        remedy: 'The same command starts a new job from scratch.',
+        text: 'The job was retired by `flockstep gc --retire`.',
+        remedy: 'Run the original command again to start a new job from scratch.',
       };
     const { left, code, said, gone, isCutShort, storedRound, hasNoItems = false } = cause;
     const failure = failureOf(cause, place);
@@ -303,7 +303,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             describeSilence(cause),
           remedy:
             'Check whether this host is overloaded. ' +
-            'If this is a copy of a job, the master belongs to the original job.',
+            'If this job directory is a copy, the master is working in the original directory instead.',
         },
   'sleeping-master': (cause) => ({
     text: `${nameOf(cause.master)} is suspended: its process was stopped by a signal. ${describeSilence(cause)}`,
@@ -312,7 +312,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'hanging-master': (cause) => ({
     text:
       `${nameOf(cause.master)} hangs in a system call (${cause.master.waitsIn}), ` +
-      `as when a file system does not answer. ${describeSilence(cause)}`,
+      `probably because a file system does not answer. ${describeSilence(cause)}`,
     remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
@@ -330,7 +330,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
             `The masters are proving that the lock works` +
             `${forMs === null ? '' : `, for ${seconds(forMs)} now`}. ` +
             `New masters start no commands until the proof succeeds.`,
-          remedy: `If it takes long, ${command('doctor', dir)} diagnoses the file system.`,
+          remedy: `If this takes too long, run ${command('doctor', dir)} to diagnose the file system.`,
         }
       : {
           text:
@@ -365,7 +365,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       `The job is waiting for ${item.name}` +
         (others === 0 ? ', the last item:' : ` and ${plural(others, 'other item')}:`),
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
-      usualMs !== null && `Half of the others took less than ${seconds(Math.max(usualMs, 100))}.`,
+      usualMs !== null &&
+        `Half of the finished items took less than ${seconds(Math.max(usualMs, 100))}.`,
     ]).join(' '),
     remedy:
       `${command('logs', ...typed, item.word)} shows what it printed, ` +
@@ -388,7 +389,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'slow-files': ({ readMs }, { dir }) => ({
     text: `The file system is slow: a small read takes ${readMs.toFixed(0)} ms from here (measured).`,
-    remedy: `${command('doctor', dir)} measures more and suggests what to change.`,
+    remedy: `Run ${command('doctor', dir)} for detailed measurements and suggested fixes.`,
   }),
   'no-new-files': ({ done }) => ({
     text:
@@ -403,7 +404,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     text:
       `The job is waiting for inputs: the masters are still looking for them, and ` +
       `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have finished`}.`,
-    remedy: 'A list on standard input ends when its writer closes it.',
+    remedy:
+      'If the inputs are piped to standard input, the job waits until the writing program closes the pipe.',
   }),
   paused: ({ running }, { typed }) => ({
     text: `The job is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
@@ -426,7 +428,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
         ? isYoung
           ? 'It is too early to estimate the time left.'
           : 'No item has finished recently, so the time left is not known.'
-        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} finish per minute: ${leftText(leftMs)}.`,
+        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} items finish per minute: ${leftText(leftMs)}.`,
     ].join(' '),
     remedy: '',
   }),

@@ -20,7 +20,7 @@ const startsRun = ({ command, values }: Parsed): boolean =>
  * (pack/launcher.ts) avoids it.
  */
 const NO_INIT =
-  'Node is the first process of this container, and cannot reap the processes that commands leave; ' +
+  'Node is the first process of this container (PID 1), but cannot reap orphaned processes; ' +
   'start the `flockstep` command instead, or use an init process (docker run --init)';
 
 /**

@@ -118,7 +118,7 @@ export class SubmittedNodes implements Runner {
     signal.throwIfAborted();
     throw new FlockstepError(
       'E_INTERRUPTED',
-      'the pending calls were set aside by another run of this job',
+      'the pending calls were set aside by another run of this job and will not be executed',
     );
   }
 

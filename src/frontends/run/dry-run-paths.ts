@@ -96,7 +96,7 @@ export const pathLines = (
 const ACTION_TEXTS = {
   move: 'would move',
   copy: 'would copy',
-  overwrite: 'would not save',
+  overwrite: 'would not back up',
 } as const;
 
 /**
@@ -117,7 +117,9 @@ export const actionLines = ({ planned: { actions } }: RunPreview, shown: number)
           ? []
           : `${ACTION_TEXTS[action]}: ${path}${keptAs === undefined ? '' : ` to ${keptAs}`}: ${reason}`,
       ),
-    ...(unlisted.size === 0 ? [] : [`would not save: ${unlisted.size} more (--verbose lists all)`]),
+    ...(unlisted.size === 0
+      ? []
+      : [`would not back up: ${unlisted.size} more (--verbose lists all)`]),
   ];
 };
 

@@ -52,7 +52,7 @@ const summaryLines = (
   const all = plural(items, 'item');
   const { pending, failed } = job?.counts ?? { pending: items, failed: 0 };
   const others = pending > toRun ? `, ${pending - toRun} left for another run` : '';
-  const part = toRun > first.length ? `, of which these are the first ${first.length}` : '';
+  const part = toRun > first.length ? ` (showing the first ${first.length})` : '';
   if (job === undefined) return [`${all}${others}${part}; nothing was run`];
   const failures = failed === 0 ? '' : `, ${failed} failed (--retry-failed runs them again)`;
   return [
@@ -74,7 +74,7 @@ const summaryLines = (
 const warnOfDirectory = (path: string): void => {
   // A missing directory is fine, because a run would create it.
   const problem = unlessFailing(() => findDirectoryProblem(path, lstatSync(path)));
-  if (problem !== null) printWarning(`a run would be refused: ${path} ${problem}`);
+  if (problem !== null) printWarning(`a real run would fail to start: ${path} ${problem}`);
 };
 
 const recordOf = (

@@ -44,7 +44,7 @@ const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
 const withStdinPath = (word: string): string => {
   if (DERIVED_NAME.test(word))
     refuseUsage(
-      `with --stdin, a build gets ${STDIN_PATH} for {}, so it cannot use ` +
+      `with --stdin, {} expands to ${STDIN_PATH}, so a build cannot use ` +
         `${printable(word.replaceAll(AFL_INPUT, '{}'))}; remove it from the arguments of the build`,
     );
   return word.replaceAll(AFL_INPUT, STDIN_PATH);
@@ -71,7 +71,7 @@ const coverageWords = (
 const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: string): void => {
   if (settings.values !== null) refuseUsage('exploration needs files: pass the seeds with --input');
   if (settings.master.command.includes(AFL_INPUT))
-    refuseUsage(`write {} for the input, not ${AFL_INPUT}`);
+    refuseUsage(`use {} as the input placeholder, not ${AFL_INPUT}`);
   if (given.has('workdir')) refuseUsage('--workdir does not work in an exploration');
   if (values.prune === true && engine !== 'symcc') refuseUsage('--prune needs --engine symcc');
   if (given.has('hang-timeout') && values.coverage === undefined)
@@ -85,7 +85,7 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
   const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
   if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
     refuseUsage(
-      `the target is a script, so include its arguments in --coverage: '${values.coverage} {}'`,
+      `the command is a shell script, so --coverage must specify the build's arguments, as in '${values.coverage} {}'`,
     );
 };
 

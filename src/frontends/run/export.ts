@@ -56,7 +56,7 @@ export const exportResults = async (
   const overwritten = await run.countOverwritten();
   if (overwritten > 0)
     printWarning(
-      `this replaced ${plural(overwritten, 'result')} that another job had exported to ` +
+      `this export replaced ${plural(overwritten, 'result')} that another job had exported to ` +
         `${printable(typed)}; give each job its own directory`,
     );
   for (const text of [...refused.toSorted(), ...(await run.losses.conclude())])

@@ -76,7 +76,7 @@ const reasonToKill = (): string | null => {
   if (isBlocked ? stoppingMs > 0 : read('isOutage') === 1 && isStopOverdue)
     return 'stopped while waiting for the file server';
   if (orphanedMs === 0 || orphanedMs < read('exitWithinMs')) return null;
-  const exited = `the program of this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
+  const exited = `the program that started this agent exited ${Math.floor(orphanedMs / 1000)} s ago`;
   return hang === null ? exited : `${exited}, and ${hang}`;
 };
 

@@ -178,8 +178,10 @@ export const exitWith = async (code: number): Promise<never> => {
   if (!hasCalls()) process.exit(code);
   const [call] = pooledCallsInProgress;
   const what = call
-    ? `the file call ${call.name} on ${printable(call.target.path)}`
-    : 'a file call';
-  killWith(`flockstep: ${what} has not returned; ended by SIGKILL (137) instead of ${code}\n`);
+    ? `the file system call ${call.name} on ${printable(call.target.path)}`
+    : 'a file system call';
+  killWith(
+    `flockstep: ${what} has not returned; ended by SIGKILL (137) instead of exiting with status ${code}\n`,
+  );
   return new Promise<never>(() => undefined);
 };

@@ -58,7 +58,7 @@ export const workersThatFit = (
   }
   if (gpus !== undefined) {
     const { deviceMasters = capacity.masters } = capacity;
-    const cause = `each needs ${Number(gpus.toFixed(3))} of ${capacity.devices} GPUs${among(deviceMasters)}`;
+    const cause = `each needs ${Number(gpus.toFixed(3))} of the ${capacity.devices} GPUs here${among(deviceMasters)}`;
     if (capacity.devices === 0)
       refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
     if (capacity.devices < gpus)
@@ -70,7 +70,7 @@ export const workersThatFit = (
   const notice =
     why === null
       ? null
-      : `at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
+      : `running at most ${fit} instead of ${byCpus} commands at once on this host: ${why}`;
   return { workers: fit, notice };
 };
 

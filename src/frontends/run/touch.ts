@@ -83,9 +83,12 @@ const programFromSetup = async (
 
 const checkJob = async (settings: Settings): Promise<void> => {
   const { master, dir, outputAsTyped } = settings;
-  if (master.size > 1) refuseUsage('--touch must run as a single task');
+  if (master.size > 1)
+    refuseUsage('--touch must run as a single task; run it without srun or mpirun');
   if (master.continuesSelection === true)
-    refuseUsage('--touch needs the inputs of the job on its command line');
+    refuseUsage(
+      '--touch requires input options, such as --input; repeat the ones that the job was run with',
+    );
   const activity = isCoordination(dir) ? await readActivity(openCoordinationForReading(dir)) : null;
   if (activity !== null && isJobActive(activity))
     throw new FlockstepError(

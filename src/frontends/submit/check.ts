@@ -87,7 +87,9 @@ export const checkOrder = async (order: SubmitOrder, isDry = false): Promise<Che
   if (awaited.length === 0) for (const text of earlierProblems) warn(text);
   const facts = factsOf(settings, preview);
   if (workingDirectory() !== directory)
-    refuseUsage('the working directory changed during submit: await it before changing directory');
+    refuseUsage(
+      'the working directory changed during submit: await submit() before changing directory',
+    );
   // Check that the native flock addon loads. Skip this in a worker thread, because the addon has
   // process-wide state.
   if (isMainThread) loadFlock();

@@ -178,7 +178,7 @@ class Allocation {
     const { submission, ticket } = this;
     // If the check fails, run the master anyway. It can wait for the upstream step itself.
     if ((await submission.awaited().catch(onFailure([])))?.length === 0) return false;
-    await notify('an earlier step is still running: this node is released until it finishes');
+    await notify('an earlier step is still running: releasing this node until that step finishes');
     await submission.mark(this.start, 'idle');
     await ticket.revoke('due');
     await ticket.arrangeReplacement();
@@ -355,7 +355,7 @@ class Allocation {
     const why = isCancelled ? 'the batch job was cancelled' : unlessFailing(() => this.whyNoStart);
     const text = why === null ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
-    await notify(why ?? 'work remains, so this allocation is replaced');
+    await notify(why ?? 'work remains, so a new allocation will be requested to replace this one');
     if (why === null) return this.ticket.arrangeReplacement();
     await this.ticket.revoke(null);
     return null;
@@ -366,7 +366,7 @@ export const runInAllocation = async (parsed: Parsed): Promise<number> => {
   const { values } = parsed;
   const own = await openOwn(locateJob(undefined, values).dir, values.allocation ?? '');
   if (own === null) {
-    await notify('the submission of this batch job is missing from the output directory; exiting');
+    await notify('the output directory has no record that this batch job was submitted; exiting');
     return 0;
   }
   const exitCode = await runIn(new Allocation(own, values), parsed);

@@ -31,7 +31,7 @@ const warnOfLess = ({ jobs, warn }: SubmitOrder, options: Options, cause: string
     instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
   warn(
     `warning: the site rejected the request for all memory on a node (${cause}), so the batch jobs ${given}; ` +
-      '--batch-option can request another amount',
+      'use --batch-option to request a different amount',
   );
 };
 
@@ -54,7 +54,7 @@ export const withAcceptedMemory = async (
       const { isAboveLimit } = await submit(options);
       if (!isAboveLimit && cause !== undefined) warnOfLess(order, options, cause);
       if (!isAboveLimit || others.length === 0) return options;
-      cause ??= 'it exceeds a limit';
+      cause ??= 'the request exceeds a limit';
       choices = others;
     } catch (error) {
       const isRefusal = isBatchError(error) && error.details.isRefusal === true;

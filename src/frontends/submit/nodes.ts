@@ -183,7 +183,7 @@ export const changeNodes = async (
     .map(batchOptionsDigest)
     .includes(batchOptionsDigest(before.options));
   const options = hasOtherOptions
-    ? await tryOptions(submission, order, 'the batch jobs keep their options')
+    ? await tryOptions(submission, order, 'the batch options were not changed')
     : before.options;
   storeEnvironment(submission.hostPath('environment'), order.environment);
   await storeWantedNodes(submission, { nodes, options });
@@ -192,7 +192,7 @@ export const changeNodes = async (
   if (running > nodes)
     inform(`${plural(running - nodes, 'node')} will be released when the running commands finish`);
   if (hasOtherOptions && running > 0)
-    inform('running batch jobs get the new options when they are replaced');
+    inform('the new options apply only to future batch jobs, not to those already running');
   if (ids.length === 0 && !hasOtherOptions && before.nodes === nodes)
     inform(`no batch jobs were added to ${settings.outputAsTyped}`);
   return ids;

@@ -47,7 +47,7 @@ export class Recall {
     this.running = this.recall(pending)
       .catch((error: unknown) => {
         ignoreFailure(error);
-        log(`warning: no node could be added: ${messageOf(error)}`);
+        log(`warning: could not request an additional node: ${messageOf(error)}`);
       })
       .then(() => void (this.running = null));
     this.running.catch(handledElsewhere);

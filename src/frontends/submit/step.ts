@@ -31,7 +31,7 @@ export const refreshUpstreamInputs = async (
     if (next === null) continue;
     const { trouble } = await reconcile(next, { atLeast: 1 });
     if (trouble !== null) throw trouble;
-    notify(`requested one batch job for ${name} to record its changed inputs`);
+    notify(`the inputs of step ${name} have changed; requested one batch job to record the change`);
   }
 };
 
@@ -71,7 +71,8 @@ export const registerWithUpstreamJobs = async (
     await registerDownstreamStep(upstream.directory, directory).catch((error: unknown) => {
       ignoreFailure(error);
       warn(
-        `warning: ${upstream.name} cannot start this step, so it may need \`flockstep resume\`: ${messageOf(error)}`,
+        `warning: ${upstream.name} cannot start this step automatically, ` +
+          `so you may need to start it with \`flockstep resume\`: ${messageOf(error)}`,
       );
     });
 };

@@ -53,7 +53,7 @@ const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promis
   if ((await latestView(last)) !== null) return;
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
     order.warn(
-      'warning: this command starts a new job, so earlier additions and cancellations no longer apply',
+      'warning: this command starts a new job, so earlier `add` and `cancel` requests no longer apply',
     );
 };
 
@@ -126,7 +126,7 @@ const warnOfOlder = async (
   if (older.length === 0) return;
   const ids = older.slice(0, IDS_SHOWN).map(({ id }) => id);
   warn(
-    `warning: the queue still has ${plural(older.length, 'batch job')} of an earlier submit for ` +
+    `warning: the queue still has ${plural(older.length, 'batch job')} from an earlier submission for ` +
       `${settings.outputAsTyped} (${ids.join(', ')}${older.length > ids.length ? ', ...' : ''}); ` +
       'they will start no more commands and can be cancelled',
   );
@@ -181,7 +181,7 @@ const submitNew = async (
       // If no batch job was queued yet, the upstream step will submit them when it finishes. Test
       // the batch options now, while the user is there to see an error.
       if (ids.length === 0) {
-        const options = await tryOptions(submission, order, 'nothing is submitted');
+        const options = await tryOptions(submission, order, 'nothing was submitted');
         await storeWantedNodes(submission, { nodes: order.nodes, options });
       }
       return { submission, ids };
@@ -193,7 +193,7 @@ const submitNew = async (
     const task =
       (needsSetup && 'check whether the programs provided by --setup have changed') ||
       (exportTo !== null && 'export the results') ||
-      (checked.restoresResults && 'end the interrupted rerun');
+      (checked.restoresResults && 'clean up after the interrupted rerun');
     if (task !== false) order.inform(`requesting one node to ${task}`);
     if (task !== false || (await isStepUnrecorded(order, checked, submission)))
       return { submission, ids: await requestFirstNodes(submission, order, { after, atLeast: 1 }) };
@@ -205,7 +205,7 @@ const submitNew = async (
   if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.hasFailures ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });
-  order.inform('nothing is submitted');
+  order.inform('nothing was submitted');
   return { submission, ids: [] };
 };
 
@@ -216,7 +216,7 @@ const report = async (order: SubmitOrder, { submission, ids }: Submitted): Promi
   const shown = ids.length > IDS_SHOWN ? `${ids[0]} to ${ids.at(-1)}` : ids.join(', ');
   if (ids.length > 0) inform(`submitted ${plural(ids.length, 'batch job')} as ${name}: ${shown}`);
   if (!submission.isClosed && (await submission.isPaused()))
-    order.warn('the job is paused: it requests no nodes until `flockstep resume`');
+    order.warn('the job is paused: no nodes will be requested until you run `flockstep resume`');
   else if (!submission.isClosed) {
     const allocations = await allocationsOf(submission, 0);
     const stuck = stuckText(allocations);

@@ -156,7 +156,7 @@ const removeProbeDirectories = async (own: string): Promise<ProbeMeasurement> =>
     ignoreFailure(error);
     throw new ProbeFailure('left-behind', own, messageOf(error));
   });
-  return { figure: 'nothing left' };
+  return { figure: 'all test files removed' };
 };
 
 const reportMount = (which: 'mount' | 'peerMount', path: string): MountFacts => {

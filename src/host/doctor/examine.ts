@@ -77,7 +77,7 @@ class Session {
     const { probe, beganMs } = this.current ?? { probe: 'start', beganMs: performance.now() };
     const limit = `${silenceMs / 1000} s`;
     const elapsedMs = Math.round(performance.now() - beganMs);
-    this.readings.push({ probe, outcome: 'failed', figure: `nothing for ${limit}`, elapsedMs });
+    this.readings.push({ probe, outcome: 'failed', figure: `no response for ${limit}`, elapsedMs });
     this.diagnoses.push(
       createDiagnosis('does-not-answer', `${probe} did not return within ${limit}`),
     );

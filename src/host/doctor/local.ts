@@ -100,9 +100,9 @@ const size = (bytes: number): string =>
 export const spaceReading = (facts: SpaceFacts): ProbeMeasurement => {
   const { bytesFree, bytesTotal, inodesFree, inodesTotal } = facts;
   const space = `${size(bytesFree)} of ${size(bytesTotal)}`;
-  const inodes = inodesFree === null ? 'not counted' : `${inodesFree} of ${inodesTotal}`;
+  const inodes = inodesFree === null ? 'not reported' : `${inodesFree} of ${inodesTotal}`;
   return {
-    figure: `${space} free, files: ${inodes}`,
+    figure: `${space} free; free inodes: ${inodes}`,
     diagnoses: [
       ...(bytesTotal > 0 && bytesFree < SPACE_LOW_BYTES
         ? [createDiagnosis('space-low', space)]
@@ -148,7 +148,7 @@ const createOnce = ({ left }: LocalContext): ProbeMeasurement => {
   const linked = errnoOfAttempt(() => linkSync(second, first));
   const opened = errnoOfAttempt(() => writeFileSync(first, 'third', { flag: 'wx' }));
   const content = readFileSync(first, 'utf8');
-  const figure = `link: ${linked ?? 'replaced it'}, O_EXCL: ${opened ?? 'opened it'}`;
+  const figure = `link: ${linked ?? 'replaced an existing file'}, O_EXCL: ${opened ?? 'opened an existing file'}`;
   if (linked !== 'EEXIST' || opened !== 'EEXIST' || content !== 'first')
     throw new ProbeFailure('exclusive-create', `${figure}, content ${content}`, figure);
   return { figure };
@@ -183,7 +183,10 @@ const inodes = ({ left, right }: LocalContext): ProbeMeasurement => {
     inodeOf(fstatSync(descriptor, { bigint: true })),
   ]);
   if (after.every((number) => number === before)) return { figure: 'kept' };
-  throw new ProbeFailure('inode-changes', `${before}, then ${after.join(' and ')}`);
+  throw new ProbeFailure(
+    'inode-changes',
+    `inode number was ${before}, then ${after.join(' and ')}`,
+  );
 };
 
 const MODE = 0o640;
@@ -203,10 +206,15 @@ const ownership = ({ left }: LocalContext): ProbeMeasurement => {
     figure,
     diagnoses: [
       ...(isMapped
-        ? [createDiagnosis('owner-mapped', `created by uid ${user}, belongs to uid ${uid}`)]
+        ? [createDiagnosis('owner-mapped', `a file created by uid ${user} is owned by uid ${uid}`)]
         : []),
       ...(kept !== umasked
-        ? [createDiagnosis('modes-ignored', `${umasked.toString(8)} became ${kept.toString(8)}`)]
+        ? [
+            createDiagnosis(
+              'modes-ignored',
+              `mode ${umasked.toString(8)} became ${kept.toString(8)}`,
+            ),
+          ]
         : []),
     ],
     failed: isMapped,
@@ -221,7 +229,7 @@ const clock = ({ left }: LocalContext): ProbeMeasurement => {
   writeFileSync(`${left}/clock`, `${before}`);
   const after = Date.now();
   const skewMs = statSync(`${left}/clock`).mtimeMs - (before + after) / 2;
-  const figure = `files are ${Math.abs(skewMs / 1000).toFixed(2)} s ${skewMs < 0 ? 'behind' : 'ahead'}`;
+  const figure = `file timestamps are ${Math.abs(skewMs / 1000).toFixed(2)} s ${skewMs < 0 ? 'behind' : 'ahead'}`;
   return {
     figure,
     diagnoses: Math.abs(skewMs) > SKEW_REPORTED_MS ? [createDiagnosis('clock-skew', figure)] : [],
@@ -241,18 +249,20 @@ const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
   const goneMs = await until(() => listed() === 0, LISTING_DEADLINE_MS);
   if (madeMs === null || goneMs === null) {
     const state = madeMs === null ? 'listed' : 'still listed';
-    const figure = `${listed()} of ${NAMES_LISTED} names ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
+    const figure = `${listed()} of ${NAMES_LISTED} test files ${state} after ${LISTING_DEADLINE_MS / 1000} s`;
     throw new ProbeFailure('listing-late', figure);
   }
-  const figure = `${NAMES_LISTED} names, created and removed: within ${formatMilliseconds(Math.max(madeMs, goneMs))}`;
+  const figure =
+    `${NAMES_LISTED} files created and removed; ` +
+    `listing updated within ${formatMilliseconds(Math.max(madeMs, goneMs))}`;
   return { figure };
 };
 
 const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(left, left);
-  const figure = `rewritten in place ${formatRoundTrips(kept)}, fresh name ${formatRoundTrips(fresh)}`;
+  const figure = `overwritten file: ${formatRoundTrips(kept)}, new file: ${formatRoundTrips(fresh)}`;
   if (!kept.isBlind) return { figure };
-  const detail = `not read back within ${ROUND_DEADLINE_MS / 1000} s`;
+  const detail = `written data could not be read back within ${ROUND_DEADLINE_MS / 1000} s`;
   throw new ProbeFailure('register-late', detail, figure);
 };
 
@@ -277,7 +287,7 @@ const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
     await until(() => seen, WATCH_DEADLINE_MS);
     if (seen)
       return { figure: `notified after ${formatMilliseconds(performance.now() - startedMs)}` };
-    const figure = `nothing within ${WATCH_DEADLINE_MS} ms`;
+    const figure = `no change notification within ${WATCH_DEADLINE_MS} ms`;
     return { figure, diagnoses: [createDiagnosis('watch-unavailable', figure)] };
   } finally {
     watcher.close();
@@ -288,14 +298,23 @@ const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
   const linkCount = measureLinkCount(lockFile);
   const stepNs = measureMtimeResolution(lockFile);
   const step =
-    stepNs === null ? 'cannot be set' : stepNs >= 1e6 ? `${stepNs / 1e6} ms` : '1 µs or finer';
+    stepNs === null
+      ? 'unknown (cannot set timestamps)'
+      : stepNs >= 1e6
+        ? `${stepNs / 1e6} ms`
+        : '1 µs or finer';
   return {
-    figure: `step of times ${step}, links counted: ${linkCount ?? 'none made'}`,
+    figure: `timestamp resolution: ${step}, hard link count: ${linkCount ?? 'unavailable'}`,
     diagnoses: [
       ...(stepNs !== null && stepNs >= 1e9 ? [createDiagnosis('times-coarse', step)] : []),
       ...(linkCount === 2
         ? []
-        : [createDiagnosis('link-count', `${linkCount ?? 'no link'} instead of 2`)]),
+        : [
+            createDiagnosis(
+              'link-count',
+              `hard link count is ${linkCount ?? 'unavailable'}, expected 2`,
+            ),
+          ]),
     ],
   };
 };
@@ -309,7 +328,7 @@ const rereading = ({ left }: LocalContext): ProbeMeasurement => {
     readFileSync(path);
     return performance.now() - startedMs;
   });
-  return { figure: `${formatMilliseconds(medianOf(samples))}, median of ${REREADS}` };
+  return { figure: `${formatMilliseconds(medianOf(samples))}, median of ${REREADS} reads` };
 };
 
 /** These run before the lock probes, and do not use the lock file. */

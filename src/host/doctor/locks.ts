@@ -65,7 +65,7 @@ export const withFlockHeld = <T>(path: string, act: () => Promise<T>): Promise<T
   withLockFile(path, constants.O_RDWR, (descriptor) => {
     const own = tryFlock(descriptor);
     if (own.kind === 'contended')
-      throw new ProbeFailure('lock-refused-free', path, 'a free lock was refused');
+      throw new ProbeFailure('lock-refused-free', path, 'could not lock an unlocked file');
     if (own.kind === 'failed')
       throw new ProbeFailure(lockFailureCode(own.text), own.text, own.errno);
     return act();
@@ -79,7 +79,7 @@ const expectAnswer = (
   if (answer === wanted) return;
   const text = answerText(answer);
   if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(text), text);
-  throw new ProbeFailure(otherwise, `another process: ${text}`);
+  throw new ProbeFailure(otherwise, `lock attempt by another process: ${text}`);
 };
 
 const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
@@ -90,7 +90,7 @@ const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const answer = await withFlockHeld(lockFile, () => witness.ask(timeoutMs));
   expectAnswer(answer, 'contended', 'lock-granted-twice');
   return {
-    figure: `kept out another process, ${formatMilliseconds(performance.now() - startedMs)}`,
+    figure: `the lock excluded another process, ${formatMilliseconds(performance.now() - startedMs)}`,
   };
 };
 
@@ -99,7 +99,7 @@ const release = async ({ witness, timeoutMs }: LocalContext): Promise<ProbeMeasu
   const answer = await askUntilFree(witness, timeoutMs);
   expectAnswer(answer, 'acquired', 'lock-not-released');
   return {
-    figure: `taken by another process after ${formatMilliseconds(performance.now() - startedMs)}`,
+    figure: `another process acquired the released lock after ${formatMilliseconds(performance.now() - startedMs)}`,
   };
 };
 
@@ -143,7 +143,7 @@ const lockTwice = ({
 const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const write = await lockTwice(context);
   const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);
-  const figure = `read-write: ${write.first}, again: ${write.again}, read-only: ${read}`;
+  const figure = `read-write: ${write.first}, locking again: ${write.again}, read-only: ${read}`;
   if (write.first === 'contended') throw new ProbeFailure('lock-refused-free', figure);
   const detail = `read-write descriptor: ${write.first}`;
   if (write.first !== 'acquired') throw new ProbeFailure(lockFailureCode(detail), detail, figure);
@@ -154,7 +154,9 @@ const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => 
       ...(read === 'acquired' ? [] : [createDiagnosis('lock-read-only', read)]),
       ...(write.again === 'acquired'
         ? []
-        : [createDiagnosis('lock-asked-once', `again: ${write.again}`)]),
+        : [
+            createDiagnosis('lock-asked-once', `locking the same descriptor again: ${write.again}`),
+          ]),
     ],
   };
 };
@@ -181,12 +183,13 @@ export const isInProcLocks = (
  * listing proves nothing, because it also includes locks that the server granted.
  */
 const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<ProbeMeasurement> => {
-  if (!isFuse) return { figure: 'known for FUSE file systems only' };
+  if (!isFuse) return { figure: 'not checked (applies only to FUSE file systems)' };
   const listing = await withFlockHeld(lockFile, async () => readFileSync('/proc/locks', 'utf8'));
   const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
-  if (!isInProcLocks(listing, fileStatusOf(status))) return { figure: 'the file system' };
+  if (!isInProcLocks(listing, fileStatusOf(status)))
+    return { figure: 'locks are handled by the file system' };
   const detail = 'flock is listed in /proc/locks of this host';
-  throw new ProbeFailure('lock-kept-here', detail, 'this kernel alone');
+  throw new ProbeFailure('lock-kept-here', detail, 'locks are local to this host');
 };
 
 export const LOCK_PROBES: readonly Probe[] = [

@@ -53,9 +53,11 @@ const checkFcntl = async (
       whileHeld();
       return witness.ask(timeoutMs);
     });
-    if (answer !== 'contended') throw new Error(`another process: ${answerText(answer)}`);
+    if (answer !== 'contended')
+      throw new Error(`lock attempt by another process: ${answerText(answer)}`);
     const free = await askUntilFree(witness, timeoutMs);
-    if (free !== 'acquired') throw new Error(`after the release: ${answerText(free)}`);
+    if (free !== 'acquired')
+      throw new Error(`could not acquire the lock after it was released: ${answerText(free)}`);
   } finally {
     locks.close();
   }
@@ -69,9 +71,9 @@ const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise
   await checkFcntl({ held: lockFile, tried: lockFile, timeoutMs }, () => {
     const file = fileStatusOf(statSync(lockFile, { bigint: true }));
     if (isFuse && isInProcLocks(readFileSync('/proc/locks', 'utf8'), file, 'POSIX'))
-      throw new Error('kept by this kernel alone');
+      throw new Error('locks are local to this host');
   });
-  return 'kept out another process, and was released';
+  return 'the lock excluded another process and was then released';
 };
 
 export const FCNTL_PROBE: Probe = { name: 'fcntl_lock', run: withoutDiagnosis(fcntlLock) };
@@ -82,7 +84,7 @@ export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerC
   await until(() => readdirSync(peer).includes(name), VISIBLE_MS_MAX);
   await checkFcntl({ held: `${own}/${name}`, tried: `${peer}/${name}`, timeoutMs });
   await checkFcntl({ held: `${peer}/${name}`, tried: `${own}/${name}`, timeoutMs });
-  return 'excludes both ways';
+  return 'a lock on either mount excludes the other';
 });
 
 /**
@@ -101,11 +103,11 @@ const checkOneWinner = (first: string, second: string, name: string): void => {
     if (errnoOf(error) === 'EEXIST') return;
     throw error;
   }
-  throw new Error('both mounts created one name');
+  throw new Error('exclusive creation of the same file succeeded on both mounts');
 };
 
 export const peerCreateOnce = withoutDiagnosis(({ own, peer }: PeerContext) => {
   checkOneWinner(own, peer, 'once-here');
   checkOneWinner(peer, own, 'once-there');
-  return 'one winner, both ways';
+  return 'neither mount could re-create a file created by the other';
 });

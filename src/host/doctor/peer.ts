@@ -41,15 +41,18 @@ const sameDirectory = async ({ own, peer }: PeerContext): Promise<ProbeMeasureme
         readdirSync(parentOf(peer)).includes(baseName(peer)) && readdirSync(peer).includes(mark),
     ) ?? false;
   const seenMs = await until(isVisible, VISIBLE_MS_MAX);
-  if (seenMs !== null) return { figure: `seen after ${formatMilliseconds(seenMs)}` };
-  const detail = `${baseName(peer)} is not listed there within ${VISIBLE_MS_MAX / 1000} s`;
+  if (seenMs !== null)
+    return { figure: `visible on the other mount after ${formatMilliseconds(seenMs)}` };
+  const detail = `${baseName(peer)} did not appear on the other mount within ${VISIBLE_MS_MAX / 1000} s`;
   throw new ProbeFailure('peer-other-directory', detail);
 };
 
 const clients = ({ own, peer }: PeerContext): ProbeMeasurement => {
   const [here, there] = [own, peer].map((path) => deviceText(statSync(path, { bigint: true }).dev));
   const isOne = here === there;
-  const figure = isOne ? `one, superblock ${here}` : `two, superblocks ${here} and ${there}`;
+  const figure = isOne
+    ? `same client, device ${here}`
+    : `separate clients, devices ${here} and ${there}`;
   return { figure, diagnoses: isOne ? [createDiagnosis('peer-same-client', figure)] : [] };
 };
 
@@ -62,14 +65,17 @@ const crossLock = async (
 ): Promise<string> => {
   const held = await withFlockHeld(holder, () => other.ask(timeoutMs));
   if (held === 'acquired') {
-    const detail = `${label}: acquired a lock that is held`;
+    const detail = `${label}: both mounts acquired the lock at once`;
     throw new ProbeFailure('peer-lock-not-exclusive', detail, `${label}: not exclusive`);
   }
   if (held !== 'contended') throw new ProbeFailure(lockFailureCode(held.failed), held.failed);
   const startedMs = performance.now();
   const free = await askUntilFree(other, timeoutMs);
   if (free === 'acquired') return formatMilliseconds(performance.now() - startedMs);
-  const text = free === 'contended' ? `still refused after ${timeoutMs} ms` : free.failed;
+  const text =
+    free === 'contended'
+      ? `the released lock was still unavailable after ${timeoutMs} ms`
+      : free.failed;
   throw new ProbeFailure('peer-lock-not-released', text, `${label}: ${text}`);
 };
 
@@ -81,18 +87,20 @@ const locking = async ({ own, peer, timeoutMs }: PeerContext): Promise<ProbeMeas
   const there = createLockProcess(peer, timeoutMs);
   try {
     const out = await crossLock(
-      'held here',
+      'locked on this mount',
       `${own}/${name}`,
       createLockWitness(there, name),
       timeoutMs,
     );
     const back = await crossLock(
-      'held there',
+      'locked on the peer mount',
       `${peer}/${name}`,
       createLockWitness(here, name),
       timeoutMs,
     );
-    return { figure: `excludes both ways; free again after ${out} and ${back}` };
+    return {
+      figure: `a lock on either mount excludes the other; releases seen after ${out} and ${back}`,
+    };
   } finally {
     there.close();
     here.close();
@@ -116,10 +124,13 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<ProbeMeasureme
     readdirSync(peer).includes(`${data}-fresh`) &&
       readFileSync(`${peer}/${data}-fresh`, 'latin1') === 'new!',
   ]);
-  const ways = [...(reopened ? ['reopening by name'] : []), ...(listed ? ['a fresh listing'] : [])];
-  if (ways.length > 0) return { figure: `current by ${ways.join(' and by ')}` };
-  const detail = 'neither reopening by name nor a fresh listing showed it';
-  throw new ProbeFailure('peer-data-stale', detail, 'stale by every way of reading');
+  const ways = [
+    ...(reopened ? ['reopening the file'] : []),
+    ...(listed ? ['listing the directory'] : []),
+  ];
+  if (ways.length > 0) return { figure: `new data is visible by ${ways.join(' and by ')}` };
+  const detail = 'new data was not visible after reopening the file or listing the directory';
+  throw new ProbeFailure('peer-data-stale', detail, 'every read method returned stale data');
 };
 
 /**
@@ -130,13 +141,13 @@ const LATE_MS = 250;
 
 const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(own, peer);
-  const figure = `rewritten in place ${formatRoundTrips(kept)}; fresh name ${formatRoundTrips(fresh)}`;
+  const figure = `overwritten file: ${formatRoundTrips(kept)}; new file: ${formatRoundTrips(fresh)}`;
   if (kept.isBlind && fresh.isBlind) throw new ProbeFailure('peer-blind', figure);
   const isLate = (writeMode: typeof kept): boolean =>
     writeMode.isBlind || writeMode.medianMs > LATE_MS;
   const better = !fresh.isBlind && (kept.isBlind || fresh.medianMs < kept.medianMs);
   return {
-    figure: `${figure}: ${better ? 'a fresh name' : 'in place'} is quicker`,
+    figure: `${figure}; ${better ? 'writing a new file' : 'overwriting'} is faster`,
     diagnoses: [
       ...(isLate(kept) ? [createDiagnosis('peer-in-place-late', formatRoundTrips(kept))] : []),
       ...(isLate(fresh) ? [createDiagnosis('peer-listing-late', formatRoundTrips(fresh))] : []),
@@ -165,9 +176,9 @@ const names = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
     unlessFailing(() => readFileSync(`${peer}/replaced`, 'latin1') === 'new!') ?? false;
   const replacedMs = await until(isNew, ROUND_DEADLINE_MS);
   const isLate = byNameMs === null || byNameMs > LATE_MS;
-  const missing = `a name that was missing, by name: ${delayText(byNameMs)}`;
+  const missing = `time to see a file created after a failed lookup: ${delayText(byNameMs)}`;
   return {
-    figure: `${missing}; replaced by a rename: ${delayText(replacedMs)}`,
+    figure: `${missing}; to see a file replaced by a rename: ${delayText(replacedMs)}`,
     diagnoses: isLate ? [createDiagnosis('peer-names-cached', missing)] : [],
   };
 };

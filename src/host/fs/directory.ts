@@ -258,7 +258,7 @@ export class RealDirectory implements SharedDirectory {
   async #requireInPlace(directory: string): Promise<void> {
     const calls = callsFor(directory);
     await renewNamesNow(calls, dirname(directory));
-    const status = await calls.lstat(directory).catch(asStoreError('look at', directory));
+    const status = await calls.lstat(directory).catch(asStoreError('stat', directory));
     if (status?.isDirectory() === true) return;
     throw storeError(
       'publish in',

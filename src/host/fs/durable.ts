@@ -223,7 +223,7 @@ export const writeNewFile = async (
 
 const statusOrNull = (path: string | Buffer): BigIntStats | null =>
   withStoreError(
-    'look at',
+    'stat',
     String(path),
     () => lstatSync(path, { bigint: true, throwIfNoEntry: false }) ?? null,
   );
@@ -231,7 +231,7 @@ const statusOrNull = (path: string | Buffer): BigIntStats | null =>
 const lstatOrNull = (path: string | Buffer): Promise<BigIntStats | null> =>
   callsFor(path)
     .lstat(path)
-    .catch(asStoreError('look at', String(path)));
+    .catch(asStoreError('stat', String(path)));
 
 const isDirectory = (path: string, status: BigIntStats | null): boolean => {
   if (status === null) return false;

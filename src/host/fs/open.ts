@@ -70,7 +70,7 @@ const statusOf = (path: string): Stats | null => {
   } catch (error) {
     const errno = errnoOf(error);
     if (errno === 'ENOTDIR')
-      throw refuse(path, 'is below a path that is not a directory; choose another path');
+      throw refuse(path, 'has a parent that is not a directory; choose another path');
     if (errno === 'EACCES')
       throw refuse(path, 'cannot be reached: permission denied on a parent directory');
     if (errno === 'ELOOP')
@@ -135,7 +135,7 @@ export const findDirectoryProblem = (path: string, status: Stats): string | null
   if (user !== 0 && status.uid !== user)
     return (
       `belongs to another user (uid ${status.uid}; yours is ${user}); ` +
-      'create one of your own, or continue its job in a copy (cp -a)'
+      'use a directory that you own, or copy this one (cp -a) and resume the job in the copy'
     );
   if ((status.mode & 0o002) !== 0)
     return ignoresModes(path)
@@ -201,7 +201,7 @@ const readMarker = (path: string): 'ours' | 'absent' => {
     typeof schema === 'string' && schema !== MARKER_SCHEMA
       ? `was written by another version: schema is ${JSON.stringify(schema)}, ` +
         `this program reads ${MARKER_SCHEMA}; use that version or another directory`
-      : `is ${isDirectory(parsed) ? 'not canonical' : 'malformed'}; move it away for inspection`;
+      : `is ${isDirectory(parsed) ? 'not formatted as flockstep wrote it' : 'malformed'}; move it away for inspection`;
   throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });
 };
 

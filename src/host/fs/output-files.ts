@@ -120,7 +120,7 @@ const checkFileSystem = (operation: string, path: FilePath, found: object): void
  * permission.
  */
 const statusOf = (path: FilePath): Promise<BigIntStats | null> =>
-  callsFor(path).lstat(path).catch(nullUnlessOutage('look at', path));
+  callsFor(path).lstat(path).catch(nullUnlessOutage('stat', path));
 
 const attributesOf = (status: BigIntStats): Attributes => ({
   mode: Number(status.mode) & 0o777,

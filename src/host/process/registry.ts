@@ -39,6 +39,6 @@ export const openRegistry = (parents: readonly string[] = parentsHere()): string
   }
   throw new FlockstepError(
     'E_STORE',
-    `cannot create the registry of this host's masters: ${cause}; set TMPDIR to a writable directory`,
+    `cannot create the directory that tracks this host's masters: ${cause}; set TMPDIR to a writable directory`,
   );
 };

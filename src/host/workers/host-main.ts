@@ -249,7 +249,10 @@ class Host {
 
   receive(line: string | null): void {
     if (line === null)
-      return this.notice('quarantined', 'ignored a message that exceeds the size limit');
+      return this.notice(
+        'quarantined',
+        'ignored a message from the master to its workers: size limit exceeded',
+      );
     const parsed = parseToHost(line);
     if (parsed.ok) return this.handle(parsed.message);
     this.notice('quarantined', `${parsed.schema ?? 'message'}: ${parsed.reason}`);
@@ -507,7 +510,7 @@ class Host {
     if (held.length > 0)
       this.notice(
         'escaped-process',
-        `item ${item}: a process left the command's process group and still has ${held.join(' and ')} open`,
+        `item ${item}: a background process detached from the command and still has ${held.join(' and ')} open`,
       );
   }
 

@@ -207,7 +207,7 @@ export class HostResources {
     if (this.pinning?.admits(1) === false)
       this.pool.onNotice(
         'processors-taken',
-        '--pin: waiting for resources that other masters on this host hold',
+        '--pin: waiting for other masters on this host to release CPUs or other resources',
       );
     this.devicePoll = setInterval(() => this.poll(), POLL_MS).unref();
   }
@@ -465,7 +465,7 @@ export class HostResources {
       : 'not an absolute path';
     this.pool.onNotice(
       'tmpdir-unused',
-      boundedText(`TMPDIR (${TMPDIR}) is ${problem}, so ${what} is in ${parent}`),
+      boundedText(`TMPDIR (${TMPDIR}) is ${problem}, so ${what} is in ${parent} instead`),
     );
   }
 

@@ -119,7 +119,10 @@ export const withGuard = <T>(directory: string, part: () => T): T => {
     const untilMs = performance.now() + GUARD_MS_MAX;
     while (tryFlock(descriptor).kind !== 'acquired') {
       if (performance.now() > untilMs)
-        throw new FlockstepError('E_STORE', `${directory}/${GUARD} is still locked`);
+        throw new FlockstepError(
+          'E_STORE',
+          `timed out waiting for another process to unlock ${directory}/${GUARD}`,
+        );
       sleep(PAUSE_MS);
     }
     return part();

@@ -92,7 +92,7 @@ const reconcileEach = async (
       if (trouble !== null) throw trouble;
     } catch (error) {
       ignoreFailure(error);
-      report(`its batch jobs could not be changed: ${messageOf(error)}`);
+      report(`could not submit or cancel its batch jobs: ${messageOf(error)}`);
     }
   }
   return lines;

@@ -78,7 +78,10 @@ export class Replacement {
     this.leaving = leaving;
   }
 
-  /** Resolves to the exit status that requeues the batch job, or to null. Throws E_BATCH if it gives up. */
+  /**
+   * If the batch system requeues a job by its exit status, resolves to that status. Resolves to null
+   * if the job was requeued directly, was replaced or needs no replacement. Throws E_BATCH on failure.
+   */
   async run(): Promise<number | null> {
     const { submission } = this;
     const { clock, tickets } = submission;

@@ -79,7 +79,7 @@ export class OwnTicket {
    * then arrange its own replacement.
    */
   async leaveForPause(): Promise<void> {
-    this.leaving.log('the job is paused: this node is released until `flockstep resume`');
+    this.leaving.log('the job is paused: this node is released until you run `flockstep resume`');
     await this.revoke('due');
     if (!(await this.isPaused())) await this.arrangeReplacement();
   }

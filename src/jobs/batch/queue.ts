@@ -90,10 +90,10 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
 const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   const remedy =
     system.refusalKind(cause) === 'job-limit'
-      ? '`flockstep resume` retries. A successor is submitted while its batch job still runs, ' +
-        'so keep --nodes below that limit'
-      : '`flockstep resume` on a login node retries';
-  return `the last one was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
+      ? 'run `flockstep resume` to retry. A replacement is queued while the old batch job is still running, ' +
+        'so keep --nodes below your batch job limit'
+      : 'run `flockstep resume` on a login node to retry';
+  return `the last batch job was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
 };
 
 /**
@@ -110,14 +110,14 @@ const outOfMemoryText = async (submission: StoredSubmission): Promise<string | n
 
 const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   if (await submission.isPaused())
-    return 'the job is paused, and `flockstep resume` asks for them again';
+    return 'the job is paused; run `flockstep resume` to submit new batch jobs';
   const refusal = await submission.lastRefusal();
   if (refusal !== null) return refusalText(submission, refusal.text);
   const end = await submission.lastEndOfStart();
   if (end !== null) return printable(`batch job ${end.batchJob}: ${end.text}`);
   return (
     (await outOfMemoryText(submission)) ??
-    'they were cancelled, or ended before a master could record why ' +
+    'the batch jobs were cancelled, or ended before a master could record why ' +
       `(see ${ALLOCATION_LOGS}/ in the output directory, which the nodes must share)`
   );
 };
@@ -140,7 +140,8 @@ export const allocationsOf = async (
       return {
         ...summary,
         isDeferred: true,
-        lastEnd: 'the earlier step has not asked for them; `flockstep resume` does',
+        lastEnd:
+          'the earlier step has not submitted batch jobs for it; run `flockstep resume` to submit them',
       };
     if (jobs.length === 0) return { ...summary, lastEnd: await lastEndText(submission) };
     const refused = await submission.lastEndOfStart('E_NOT_QUALIFIED');

@@ -134,7 +134,9 @@ export class Export {
   async write(chosen: Iterable<ItemResult>): Promise<void> {
     const { root } = this.tree;
     if (realpathSync(root).startsWith(`${realpathSync(this.source.output)}/.flockstep`))
-      refuseUsage(`--export: ${root} belongs to the job itself`);
+      refuseUsage(
+        `--export: ${root} is reserved for the job's internal files; choose another directory`,
+      );
     // Create the manifest before any other file. If this export fails partway, the next one would
     // otherwise reject the directory as non-empty and lacking a manifest.
     if (this.written.size === 0) await this.tree.put(MANIFEST, { bytes: Buffer.alloc(0) });

@@ -19,7 +19,7 @@ export const whyItemsAreMissing = async ({
 }: JobReader): Promise<string | null> => {
   if ((await readRefusal(directory, view.epoch)) !== null) return 'refused some inputs';
   const problems = (await readStep(directory))?.end?.problems ?? [];
-  return problems.length === 0 ? null : 'lacked results of an earlier step';
+  return problems.length === 0 ? null : 'was missing some results from an earlier step';
 };
 
 /**
@@ -43,7 +43,7 @@ export const leftoverText = async (
   { output, typed }: { readonly output: string; readonly typed: string },
 ): Promise<string> => {
   if (kind === 'older')
-    return 'these directories still hold older results, as their items are unfinished or were left out';
+    return 'these directories still hold older results, because their items are unfinished or were not exported';
   if (kind === 'foreign')
     return 'these directories hold results of another job, or of one that was retired or removed';
   const text = 'these directories hold results that are not current';

@@ -97,7 +97,7 @@ export class ExportLosses {
     const liveness = await (await this.job())?.members();
     return liveness?.members.some(({ alive }) => alive) === false
       ? `, and no master is alive: repeat the command that ran the job, then ${action} again`
-      : ', try again';
+      : '; try again';
   }
 
   /**

@@ -40,6 +40,6 @@ export function* competingItemsOf(
   const isNear = directoryOverlapTest(renamed(chosen));
   for (const current of [true, false])
     if (listing.samples().some((sample) => sample.current === current))
-      for (const row of renamed(withProgress('choosing paths', listing.latest())))
+      for (const row of renamed(withProgress('choosing export paths', listing.latest())))
         if (row.current === current && isNear(row)) yield row;
 }

@@ -55,7 +55,7 @@ const FILES_PER_BIN_CHECK = 256;
 
 const concurrentRunError = (): FlockstepError =>
   inUse(
-    'a run or another gc started in the meantime, so no more results are removed: try again afterwards',
+    'stopped removing results because a run or another gc started in the meantime: try again when it has finished',
   );
 
 /**
@@ -71,7 +71,9 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     );
   const states = found.ledger?.states ?? [];
   if (hasWaitingRequest(found))
-    throw inUse("a stored request is waiting for the next run: rerun the job's command first");
+    throw inUse(
+      "a request (such as add or cancel) has not been applied yet: rerun the job's command first",
+    );
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
   // Find the oldest view whose masters could still commit a result. Each shard rejects masters from
@@ -87,7 +89,7 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   if (silent !== undefined)
     throw inUse(
       `the master on ${silent.host} did not exit cleanly, and could still store results: ` +
-        "repeat the job's command line first; you may stop that run once it has started",
+        'resume the job first, which locks that master out; you can stop the run as soon as it has started',
     );
   const end = await readAt(ports, await listedPosition(directory));
   if (end.state.view > latest) throw concurrentRunError();

@@ -77,13 +77,16 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   };
   const left = `${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''}`;
   if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
-  if (hasWaitingRequest(found)) refuseUnlessForced('a stored request is waiting for the next run');
+  if (hasWaitingRequest(found))
+    refuseUnlessForced('a request (such as add or cancel) has not been applied yet');
   const iteration = found.job?.iterations().find(({ isLast, state }) => !isLast && state.round > 0);
   if (iteration !== undefined)
-    refuseUnlessForced(`a computation can be resumed after round ${iteration.state.round}`);
+    refuseUnlessForced(
+      `an unfinished iterate() computation can be resumed after round ${iteration.state.round}`,
+    );
   if (committing > 0)
     throw inUse(
-      `${plural(committing, 'result')} of the job can be found only in ${root}: ` +
+      `${plural(committing, 'result')} in ${root} must still be saved to the output directory: ` +
         `resume the job first, then stop it if you do not want it to finish`,
     );
 };

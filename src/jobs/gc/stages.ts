@@ -96,7 +96,7 @@ const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly Leased
       const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));
       budget.failures.push({
         path,
-        text: `cannot revoke leases, so the files of their attempts were not removed: ${error.message}`,
+        text: `files of unfinished attempts were not removed: cannot revoke leases: ${error.message}`,
       });
     }
   });

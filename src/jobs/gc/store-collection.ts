@@ -103,7 +103,7 @@ export class StoreCollection {
     const { ports, options } = this;
     if (found.job?.explores() === true)
       refuseUsage(
-        '--replaced and --files do not apply to an exploration, whose files are its corpus',
+        '--replaced and --files cannot be used on an exploration, because they would delete its corpus',
       );
     const end = await checkIdle(ports, found);
     if (options.files) await checkNoDownstreamReader(ports.directory);
@@ -119,7 +119,7 @@ export class StoreCollection {
       throw new FlockstepError(
         'E_RECORD',
         `the record of ${plural(store.unreadable, 'current result')} is missing or damaged, so gc cannot tell ` +
-          'which files are replaced: ' +
+          'which files belong to replaced results: ' +
           `run \`${shellWords(['flockstep', 'verify', ports.output.root, '--contents'])}\`, ` +
           'then run the job with --rerun changed',
       );

@@ -129,7 +129,7 @@ export class StoreSurvey {
         for (const path of paths) {
           const status = lstatSync(this.output.hostPath(path), { throwIfNoEntry: false });
           if (status === undefined) continue;
-          noteItem('measuring the results', ++this.names);
+          noteItem('measuring disk usage', ++this.names);
           const shouldDescend = depth === 0 || (depth === 1 && /\/[0-9a-f]{2}$/.test(path));
           // Symbolic links are not followed. Records behind one count as `unreadable`, which
           // protects their files.

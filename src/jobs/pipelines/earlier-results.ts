@@ -326,7 +326,10 @@ export class EarlierResults {
     if (digest === undefined) return [];
     const list = await readStepList<Named>({ directory, epoch: this.follower.epoch ?? '' }, digest);
     if (list !== null) return list;
-    throw new FlockstepError('E_RECORD', `${name} lost its list of missing items: run it again`);
+    throw new FlockstepError(
+      'E_RECORD',
+      `cannot read which items step ${name} is missing: run that step again`,
+    );
   }
 
   /**

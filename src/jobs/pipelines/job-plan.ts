@@ -228,5 +228,5 @@ export class PlanReader {
 /** Formats the warning for an unreadable upstream step. Rethrows programming errors. */
 export const unreadableText = (error: unknown): string => {
   if (!isExpectedFailure(error)) throw error;
-  return printable(`an earlier step may be outdated, but cannot be read: ${error.message}`);
+  return printable(`cannot check whether an earlier step is outdated: ${error.message}`);
 };

@@ -42,7 +42,8 @@ const plain = (kind: PlanMessage['kind'], text: string): PlanMessage => ({
 
 const UNREAD_INPUTS = plain(
   'not compared',
-  'large input files have new timestamps; `flockstep why` shows whether results are outdated',
+  'large input files have new timestamps, but their contents were not checked; ' +
+    '`flockstep why` shows whether results are outdated',
 );
 
 export const messageLines = ({ text, remedies }: PlanMessage): string =>
@@ -88,7 +89,9 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
     ...otherLists.map((list) =>
       update(`${list} has changed since the last run, so items may be missing or no longer wanted`),
     ),
-    ...(mustSelect ? [update('the inputs have changed, although no command needs to run')] : []),
+    ...(mustSelect
+      ? [update('the inputs have changed; their results exist, but the job needs an update')]
+      : []),
   ];
 };
 
@@ -117,8 +120,8 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
       remedies: [...remedies, IN_ORDER],
     })),
     ...plan.unreadable.map((text) => plain('outdated', text)),
-    ...doubtsTexts({ doubted, unlisted: [], gone: [] }, `the line that ran ${name}`).map((text) =>
-      plain('doubt', `${step} is ${text}`),
+    ...doubtsTexts({ doubted, unlisted: [], gone: [] }, `the command line that ran ${name}`).map(
+      (text) => plain('doubt', `the results of ${step} are ${text}`),
     ),
     ...doubtsTexts({ doubted: [], unlisted: [], gone }).map((text) =>
       plain('doubt', `${step} read a path that is now ${text}`),

@@ -45,7 +45,8 @@ const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   const characters = values.reduce((sum, { value }) => sum + value.length, 0);
   if (values.length >= PARAMETERS_MAX || characters > VALUES_BYTES_MAX)
     refuseUsage(
-      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${VALUES_BYTES_MAX} characters`,
+      `a combined item has more than ${PARAMETERS_MAX - 1} values or ${VALUES_BYTES_MAX} characters ` +
+        "(counting both the earlier job's columns and this step's); use fewer or shorter values",
     );
   return values;
 };

@@ -133,7 +133,7 @@ class StepInJob implements EnteredStep {
 
   private get storage(): StepStorage {
     const { epoch, host } = this;
-    invariant(epoch !== null, 'a dry run stores nothing, and starts no command');
+    invariant(epoch !== null, 'a dry run must not store data or start commands');
     return (this.opened ??= { directory: openCoordinationForReading(host.directory), epoch });
   }
 

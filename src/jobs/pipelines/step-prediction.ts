@@ -54,7 +54,8 @@ const readOnlySelector = async (job: JobReader): Promise<Selector> =>
       log: silentLog,
       logs: (await job.ledger()).states.map((state) => ({ state })),
       readAll: () => Promise.resolve(),
-      submit: () => Promise.reject(new Error('a reader does not write to the ledger')),
+      submit: () =>
+        Promise.reject(new Error('cannot write to the ledger: the job was opened read-only')),
     },
   );
 

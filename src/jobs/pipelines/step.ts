@@ -199,7 +199,7 @@ const openShared = async (
   requireUtf8RealPath('--with', given);
   const path = resolve(given);
   if (isWithin(own.output, path) || isWithin(own.directory, path))
-    refuseUsage(`${option}: this job writes to that path, and cannot read its own results`);
+    refuseUsage(`${option}: this job writes to that path, but a job cannot read its own results`);
   for (
     let waitedMs = 0;
     waitedMs < START_MS && (await mayBecomeJob(path));

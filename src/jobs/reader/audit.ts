@@ -204,7 +204,10 @@ const requestFindings = (directory: Readable): InspectionFinding[] => {
     if (record === null) return [{ path, text: 'is missing' }, ...findings];
     if (typeof record === 'string') findings.unshift({ path, text: record });
     else if (record.position !== position)
-      findings.unshift({ path, text: `records position ${record.position}` });
+      findings.unshift({
+        path,
+        text: `contains request number ${record.position} instead of ${position}`,
+      });
   }
   return findings;
 };
@@ -286,7 +289,8 @@ function* auditLedger(
       findings.push({ path, text: job ?? 'is missing, though there is a ledger' });
     return { states, findings };
   }
-  if (job.epoch !== epoch) findings.push({ path, text: `belongs to epoch ${job.epoch}` });
+  if (job.epoch !== epoch)
+    findings.push({ path, text: `belongs to a different job (epoch ${job.epoch})` });
   for (const name of shardNames)
     if (!/^(0|[1-9][0-9]*)$/.test(name) || Number(name) >= job.shards)
       findings.push({ path: `${layout.ledger(epoch)}/${name}`, text: 'is not a shard of the job' });
@@ -315,7 +319,7 @@ function* auditedShard(
     else if (segmentStart(name.replace(/^retired-/, '')) === 0 && !isCompletionsFileName(name))
       foreign.push({
         path: `${subdirectory}/${name}`,
-        text: 'is neither a segment nor a snapshot',
+        text: 'is an unexpected entry in the ledger directory',
       });
   }
   const ahead = new ReadAhead(directory);
@@ -331,7 +335,8 @@ function* auditedShard(
     const path = layout.segment(epoch, shard, segment);
     for (const name of (directory.listFresh(path) ?? []).filter(isOwnName))
       if (/^[1-9][0-9]{0,15}\.json$/.test(name)) known = Math.max(known, Number.parseInt(name, 10));
-      else foreign.push({ path: `${path}/${name}`, text: 'is not a transaction' });
+      else
+        foreign.push({ path: `${path}/${name}`, text: 'is not a transaction file of the ledger' });
     highest.set(segment, known);
     return known;
   };
@@ -369,12 +374,12 @@ const restoredAt = (
 ): ShardState | string => {
   try {
     const bytes = directory.readFresh(layout.snapshot(epoch, shard, number), SNAPSHOT_BYTES_MAX);
-    if (bytes === null) return 'is gone';
+    if (bytes === null) return 'no longer exists';
     const restored = runToCompletion(decodeSnapshot(bytes, { epoch, shard, shards }));
     if (!restored.ok) return restored.reason;
     return restored.header.number === number
       ? restored.state
-      : 'has a number that does not match its name';
+      : 'contains a snapshot number that does not match its file name';
   } catch (error) {
     if (isFlockstepError(error) && error.code === 'E_RECORD') return error.message;
     throw error;
@@ -490,7 +495,7 @@ function* auditResults(
     if (!exists(sha256))
       findings.push({
         path: outputLayout.file(sha256),
-        text: 'is missing, but the coverage log refers to it',
+        text: 'is missing, but the exploration recorded it as a kept input',
       });
   return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
 }
@@ -530,7 +535,7 @@ const resultFindings = (
   if (result.epoch !== known.epoch)
     return retired.has(result.epoch)
       ? null
-      : [{ path, text: `is a result of epoch ${result.epoch}` }];
+      : [{ path, text: `is a result of a different job (epoch ${result.epoch})` }];
   return checkResult(result, bytes, known).map((text) => ({ path, text }));
 };
 

@@ -76,7 +76,7 @@ export const readCorrectedValues = async (store: JobStore): Promise<CorrectedVal
   if (bytes === null || contentDigest(bytes) !== file.digest)
     throw new FlockstepError(
       'E_RECORD',
-      `${store.directory.hostPath(file.path)} is missing or damaged: run that step again`,
+      `${store.directory.hostPath(file.path)} is missing or damaged: rerun the step that owns this file`,
     );
   return new Map(JSON.parse(Buffer.from(bytes).toString()) as [string, Parameters][]);
 };

@@ -244,7 +244,7 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
     throw new FlockstepError(
       'E_DIRECTORY',
       `${output} seems to be a copy: it refers to the job in ${dir}, whose output is ${original}; ` +
-        'specify both directories of the job to change, with --dir and --output',
+        'pass both --dir and --output to specify which job to change',
     );
   const owner = coordinationOf(output);
   if (!isDirNamed || isSame(owner, dir)) return dirs;
@@ -268,7 +268,9 @@ export const locateResults = (typed: string | undefined, named: NamedDirs): Resu
     if (left === undefined) throw error;
     const denied = deniedAt(resolve(left));
     if (denied !== null)
-      named.warn?.(`this user may not access ${denied}, so items without output are missing`);
+      named.warn?.(
+        `this user may not access ${denied}, so items that produced no output are not listed`,
+      );
     return { dir: null, output: resolveFinalLink(left) };
   }
   refuseUsage('cannot find the output directory of this job; specify it with --output');

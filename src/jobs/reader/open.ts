@@ -231,7 +231,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
 
   /** The newest readable record of a lock proof. */
   proof(): Evidence | null {
-    this.#step('reading the evidence', layout.evidences(this.view.epoch));
+    this.#step('reading the lock proof records', layout.evidences(this.view.epoch));
     return readNewestEvidence(this.directory, this.view.epoch);
   }
 
@@ -273,7 +273,10 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
   const purge = detectPurgeOnce(dir);
   if (purge !== null) throw purgeError(purge);
   const why = job === null ? '' : ': masters started there, but the job record is missing';
-  throw new FlockstepError('E_DIRECTORY', `${dir} holds no job, and therefore no ${wanted}${why}`);
+  throw new FlockstepError(
+    'E_DIRECTORY',
+    `${dir} holds no job, so its ${wanted} cannot be read${why}`,
+  );
 };
 
 /** `findJob`, then `requireJob`. */

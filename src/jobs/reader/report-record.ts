@@ -93,6 +93,6 @@ export const reportOf = (outcome: MasterOutcome, context: ReportContext): Report
     renewals: summary.renewals,
     elapsedSeconds: Math.round(summary.elapsedMs) / 1000,
   };
-  invariant(REPORT.is(report), `the report fits its schema (${REPORT.why()})`);
+  invariant(REPORT.is(report), `the report must match its schema (${REPORT.why()})`);
   return report;
 };

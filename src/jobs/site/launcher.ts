@@ -272,7 +272,7 @@ const readLauncher = (launcher: Launcher, environment: Environment): Answer | nu
       `${sizeName}=${environment[sizeName]?.slice(0, 40) ?? ''} is not a number from 1 to ${MASTERS_MAX}`,
     );
   if (rank < firstRank || rank - firstRank >= size)
-    return refuse(launcher, `${launcher.rank}=${rank} does not match ${sizeName}=${size}`);
+    return refuse(launcher, `${launcher.rank}=${rank} is out of range for ${sizeName}=${size}`);
   return {
     launcher: name,
     rank: rank - firstRank,
@@ -346,8 +346,12 @@ export const placementOf = (inherited: Environment): Launched => {
     }
     if (chosen === null) chosen = answer;
     else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
-      const what = `${describe(chosen)}, but ${describe(answer)}: one was inherited from an enclosing job`;
-      return { kind: 'refused', reason: (flag) => `${what}; unset it, or pass ${flag}`, run: job };
+      const what = `${describe(chosen)}, but ${describe(answer)}: one launcher's variables come from an enclosing job`;
+      return {
+        kind: 'refused',
+        reason: (flag) => `${what}; unset them, or pass ${flag}`,
+        run: job,
+      };
     } else hasOwnShare ||= isStartedBySrun(chosen, answer, environment);
   }
   if (chosen === null) return { kind: 'none', run: job };

@@ -48,7 +48,8 @@ export const endRemoval = async (
   }
   throw new FlockstepError(
     'E_IN_USE',
-    `${output.hostPath(bin)} cannot be removed: gc still uses it, or a program has a deleted file open (see lsof +D)`,
+    `${output.hostPath(bin)} cannot be removed: gc still uses it, or a program has a deleted file open in it ` +
+      '(run lsof +D on this directory to find the program)',
   );
 };
 

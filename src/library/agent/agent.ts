@@ -262,7 +262,7 @@ export class Agent {
 
   private dispatch(request: AgentRequest, characters: number): void {
     if (request.type === 'hello') return this.greet(request);
-    if (this.state === 'new') refuseUsage('the first line must be hello');
+    if (this.state === 'new') refuseUsage('the first line must be a hello request');
     if (request.type === 'serve' || request.type === 'join') {
       if (this.state !== 'greeted') refuseUsage(`${request.type} is not allowed after join`);
       if (request.type === 'join') this.join();
@@ -467,7 +467,7 @@ export class Agent {
 
   private startRequest(request: OpenRequest, characters: number): void {
     const { id } = request;
-    if (this.openRequests.has(id)) refuseUsage(`id ${id} is in use`);
+    if (this.openRequests.has(id)) refuseUsage(`id ${id} is in use by a pending request`);
     const refusal = this.openRequests.refusalOf(request.type);
     if (refusal !== null) {
       if ('packed' in request) this.group?.store.discard([{ json: null, packed: request.packed }]);
@@ -565,7 +565,7 @@ export class Agent {
     const code = outcome.error?.code ?? 'E_INTERRUPTED';
     const termination = this.isProgramOver
       ? 'this member left while the operation was pending'
-      : 'the master has ended';
+      : 'the agent has exited';
     const gone = new FlockstepError(code, notice?.text ?? `${termination}${cause}`);
     if (notice !== null) this.world.send(notice);
     for (const id of this.openRequests.removeAll()) this.world.send(refusalOf(id, gone));

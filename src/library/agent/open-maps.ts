@@ -69,7 +69,7 @@ export class OpenMaps {
 
   private add({ map, calls }: AgentRequestOf<'map-add'>): void {
     if (!calls.every(({ item }) => isMapCall(item)))
-      refuseUsage(`map ${map} contains an item that is not a map call`);
+      refuseUsage(`map ${map} contains an item whose id is not valid for a map call`);
     const open: OpenMap = this.maps.get(map) ?? {
       calls: [],
       items: new Set(),
@@ -84,14 +84,17 @@ export class OpenMaps {
   }
 
   private find(map: number): OpenMap {
-    return this.maps.get(map) ?? refuseUsage(`map ${map} is not open`);
+    return (
+      this.maps.get(map) ??
+      refuseUsage(`map ${map} is not open: it was closed, or no map-add created it`)
+    );
   }
 
   private async follow(map: number, calls: readonly MapCall[]): Promise<FollowedMap> {
     const followed = await this.pool.follow(calls);
     const text =
       `map ${map}: ${followed.reused} of ${calls.length} results were reused from earlier calls; ` +
-      'change its version if the function reads anything that has changed';
+      'if the function reads data that has changed, pass a new `version` option to recompute them';
     if (followed.reused > 0) this.send({ type: 'notice', kind: 'reused', text: boundedText(text) });
     return followed;
   }

@@ -52,8 +52,8 @@ export class OpenRequests {
     const megabytes = Math.round(operations.characters / 1e6);
     return new FlockstepError(
       'E_BUDGET',
-      `${type}: this member has ${operations.count} open sends, receives, calls and lock requests ` +
-        `with ${megabytes} MB, which is the limit; await some of them first`,
+      `${type}: this member has ${operations.count} pending sends, receives, calls and lock requests ` +
+        `(${megabytes} MB in total) and has reached its limit; await some of them first`,
     );
   }
 

@@ -112,7 +112,7 @@ export class ClientPool implements WorkerPool {
     const open = held.length + this.claimsOf(PLAIN);
     if (open + count > this.size)
       refuseUsage(
-        `cannot claim ${count} more: ${open} of ${this.size} claims (--workers) are open`,
+        `cannot claim ${count} more: the limit is ${this.size} (--workers), with ${open} already held or requested`,
       );
     this.claimAmong(PLAIN, count);
   }
@@ -140,7 +140,7 @@ export class ClientPool implements WorkerPool {
 
   follow(calls: readonly MapCall[]): Promise<FollowedMap> {
     return this.started.promise.then(({ follow }) => {
-      invariant(follow !== undefined, 'a master follows the maps of its pool');
+      invariant(follow !== undefined, 'the master must support map requests');
       return follow(calls);
     });
   }
@@ -194,7 +194,7 @@ export class ClientPool implements WorkerPool {
 
   bring(input: SubmittedInput): Promise<SubmitInputOutcome> {
     const bring = this.events?.bring;
-    invariant(bring !== undefined, 'a master takes inputs from its pool');
+    invariant(bring !== undefined, 'the master must support publishing inputs');
     return bring(input);
   }
 
@@ -212,7 +212,10 @@ export class ClientPool implements WorkerPool {
 
   assign(worker: number, assignment: Assignment): void {
     if (this.ended) return;
-    invariant(this.waiting.delete(worker), `worker ${worker} has claimed an item`);
+    invariant(
+      this.waiting.delete(worker),
+      `worker ${worker} must request an item before receiving one`,
+    );
     const { clock, send } = this.options;
     const held = { worker, assignment, sinceMs: clock.now(), timer: new AbortController() };
     this.held.add(held);
@@ -308,7 +311,10 @@ export class ClientPool implements WorkerPool {
   private heldUnder({ item, token }: Lease): Held {
     const held = this.find({ item, token });
     if (held !== undefined) return held;
-    throw new FlockstepError('E_LEASE', `item ${item} is not held under token ${token}`);
+    throw new FlockstepError(
+      'E_LEASE',
+      `this member holds no lease on item ${item} with token ${token}`,
+    );
   }
 
   private end(held: Held, how: AttemptOutcome): void {

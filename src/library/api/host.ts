@@ -98,7 +98,10 @@ const controlPorts = (
     root: dir,
     callTimeoutMs: outageTimeoutMs ?? options.clusterTimeoutMs,
     onLate: (what) =>
-      log.info({ isLateCall: true }, `a lock call has not returned for some seconds: ${what}`),
+      log.info(
+        { isLateCall: true },
+        `a file lock operation has been blocked for several seconds: ${what}`,
+      ),
   });
   return {
     directory,
@@ -219,7 +222,7 @@ export const fileCorpusOptions = async (
     log.warn(
       {},
       'with --watch, {//} and {.} are relative to the input directory; ' +
-        'to reach a file beside the input, write DIRECTORY/{.}',
+        'to refer to a file next to the input, prefix the input directory, as in DIRECTORY/{.}',
     );
   return {
     directory,

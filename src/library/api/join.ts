@@ -84,7 +84,7 @@ const warnOfSecondMember = (options: JoinOptions<unknown>, { ended }: Cluster): 
   if ([...joinedDirectories].some(({ dir }) => dir === own.dir))
     process.emitWarning(
       `this process already has a member in ${own.dir}, and collectives wait for that member too; ` +
-        'call its leave() first, or pass join: true if both are to take part',
+        'call its leave() first, or pass join: true if you want both members in the group',
       'SecondMemberWarning',
     );
   joinedDirectories.add(own);
@@ -198,7 +198,8 @@ class ProcessChannel implements AgentChannel {
 export const join = async <P extends Procedures = Procedures>(
   options: JoinOptions<P>,
 ): Promise<Cluster<P>> => {
-  if (options.dir === '' || options.output === '') refuseUsage('dir and output must be paths');
+  if (options.dir === '' || options.output === '')
+    refuseUsage('dir and output must not be empty strings');
   warnOfUnknownOptions(options);
   const listener = options.onEvent ?? warnOfReuse();
   const onEvent = (event: ClusterEvent): void => {
@@ -213,7 +214,7 @@ export const join = async <P extends Procedures = Procedures>(
     return cluster;
   } catch (error) {
     if (!isInUse(error) || !isPlacedByLauncher(options)) throw error;
-    const remedy = "a launcher's tasks start their own run, unless they pass join: true";
+    const remedy = 'to join the running group from srun or mpirun, pass join: true';
     throw new FlockstepError('E_IN_USE', `${messageOf(error)}; ${remedy}`);
   }
 };

@@ -23,8 +23,8 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
 const LITERAL_GROUPS_WARNING =
-  'the command gets ::: and the values after it as arguments, as in an earlier run of this job; ' +
-  'to run it once for each value, use a different --output';
+  '::: and the values after it are passed to the command literally, because an earlier run of this job did so; ' +
+  'to run the command once for each value, use a different --output';
 
 const hasRunWithLiteralGroups = async (
   { operands, values }: Parsed,
@@ -70,7 +70,7 @@ export const resolveValueGroups = async (
   // The script is either the first word, or the second after an interpreter.
   for (const word of command.slice(0, 2))
     if (await wrapsParallel(word).catch(onFailure(false))) {
-      const text = `${word} seems to start GNU parallel, but runs once for each value after :::`;
+      const text = `${word} seems to start GNU parallel, but flockstep handles ::: itself and runs it once per value`;
       return { parsed, warnings: [`${text}; ${HOW_TO_PASS}`] };
     }
   return { parsed, warnings: [] };

@@ -73,7 +73,9 @@ export const openCheckedValues = async (
     const values = spec && new Values(spec, { ...common, ...ofItems });
     const isRegular = checks && (await values?.check());
     if (checks && isRegular === false && watch === true)
-      refuseUsage('--watch needs its values in a file, because each master may have to read them');
+      refuseUsage(
+        '--watch requires the list or table to be a regular file, because every master may read it',
+      );
     return values;
   }
   // With `--from`, a row of values is not an item by itself, but is combined with upstream results.

@@ -716,8 +716,8 @@ export class Cluster<P = any> {
     const { exitCode, error, failedRenewal } = ended;
     this.end = { exitCode, error, ...(failedRenewal && { failedRenewal }) };
     const cause = errorOfEnd(ended);
-    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'the member has ended'));
-    this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'the member has ended'));
+    this.opened.reject(cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'));
+    this.locks.loseAll(cause ?? new FlockstepError('E_INTERRUPTED', 'this member has shut down'));
     if (cause?.code !== 'E_INTERRUPTED') this.failure = cause;
     for (const { resolve, reject } of this.claimants.splice(0))
       this.claimAfterEnd().then(resolve, reject);
@@ -725,7 +725,7 @@ export class Cluster<P = any> {
     // and `leave` does not reject.
     this.warnIfUnreported();
     const why = this.failure === null ? '' : `: ${this.failure.message}`;
-    for (const item of this.items.values()) item.revoke(`the member has ended${why}`);
+    for (const item of this.items.values()) item.revoke(`this member has shut down${why}`);
     this.items.clear();
     this.ending.resolve(this.end);
     this.channel.close();

@@ -254,7 +254,9 @@ export const orAbort = async <T>(answer: Promise<T>, { signal }: WaitOptions): P
 const serializeRequest = (request: AgentRequest): string => {
   const text = exactJson(request);
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
-    refuseUsage(`${request.type}: longer than ${AGENT_LINE_BYTES_MAX} bytes: pass a path instead`);
+    refuseUsage(
+      `${request.type}: the request is longer than ${AGENT_LINE_BYTES_MAX} bytes; pass a file path instead`,
+    );
   const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
   if (why !== null) refuseUsage(`${request.type}: ${why}`);
   return text;

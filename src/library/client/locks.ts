@@ -47,7 +47,9 @@ const checkArguments = (name: unknown, block: unknown, options: WaitOptions): vo
   // use, could cause an endless wait.
   const isKnown = (key: string): boolean => key === 'deadlineMs' || key === 'signal';
   if (typeof options !== 'object' || options === null || !Object.keys(options).every(isKnown))
-    refuseUsage('withLock: the options are { deadlineMs, signal }; a deadlineMs of 0 tries once');
+    refuseUsage(
+      'withLock: the only valid options are { deadlineMs, signal }; deadlineMs: 0 tries without waiting',
+    );
   const { deadlineMs = 0 } = options;
   if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))
     refuseUsage(

@@ -55,6 +55,6 @@ export const checkFilter = (what: string, filter: unknown): void => {
     ? 'pass it in the second argument of receive'
     : 'a filter accepts only `from` and `tag`';
   if (!isOption && !('from' in filter))
-    refuseUsage(`${what}: \`${unknown}\` is unknown; ${remedy}`);
+    refuseUsage(`${what}: unknown filter key \`${unknown}\`; ${remedy}`);
   warnOfIgnored(`${what} ignores \`${unknown}\` in its filter; ${remedy}`);
 };

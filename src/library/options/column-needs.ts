@@ -82,7 +82,10 @@ const needsReader =
       const text = cells.find(({ name }) => name === column)?.value.trim();
       if (text === undefined) return { refusal: `${source}: there is no such column` };
       const kind = NEED_VALUES[flag].cell;
-      invariant(kind !== undefined, 'a flag that names a column can read its cells');
+      invariant(
+        kind !== undefined,
+        'an option that accepts a {column} must have a parser for its values',
+      );
       // An empty cell means one CPU, no reserved memory, no GPU or no time limit, depending on the
       // flag.
       const amount = text === '' ? Number(flag === 'cpus-per-item') : kind.read(text);

@@ -106,18 +106,19 @@ const notForwarded = true;
 const INPUTS = {
   input: flag(
     path('DIR|FILE|-'),
-    'a directory (every file below it), a file with one path per line, or - for such a list on ' +
+    'read inputs from a directory (every file below it), a file with one path per line, or - for such a list on ' +
       'standard input; may be repeated',
     { many: true, notForwarded },
   ),
   include: flag(
     text('PATTERN'),
-    'only files in a directory whose name or path matches, such as "*.cnf" or "hard/**"; may be repeated',
+    'in input directories, use only files whose name or path matches PATTERN, such as "*.cnf" or "hard/**"; ' +
+      'may be repeated',
     { many: true },
   ),
   exclude: flag(
     text('PATTERN'),
-    'skip files and directories whose name or path matches; may be repeated',
+    'skip files and directories whose name or path matches PATTERN; may be repeated',
     { many: true },
   ),
   null: toggle('paths and lines end with NUL, as `find -print0` writes them', { short: '0' }),
@@ -134,23 +135,23 @@ const INPUTS = {
     { option: 'watchIdleMs' },
   ),
   'once-per-content': toggle(
-    'run files with identical contents once, regardless of their names; only a job’s first run can choose ' +
-      'this (files from --feedback and fuzzer queues always run once)',
+    'run files with identical contents once, regardless of their names; can be set only on a job’s first ' +
+      'run (files from --feedback and fuzzer queues always run once)',
     { option: 'oncePerContent' },
   ),
   'max-item-bytes': flag(
     bytes(),
-    'refuse larger inputs and larger files from --feedback (default: no limit, but ' +
+    'refuse inputs and --feedback files larger than this size (default: no limit, but ' +
       `${ITEM_BYTES_MAX_DEFAULT / 2 ** 20}M for files that are copied or come from --feedback)`,
   ),
-  rehash: toggle('read every input file, even if its size and time are unchanged'),
+  rehash: toggle('hash every input file again, even if its size and timestamps are unchanged'),
 };
 
 const PARAMETERS = {
   'each-line': flag(path('FILE|-'), 'each line is an item, and {} is its text'),
   table: flag(
     path('FILE|-'),
-    'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value',
+    'each row of a table (CSV, TSV, JSON Lines or .xlsx) is an item, and {column} is its value in that column',
   ),
   header: flag(
     { ...choice(':', [':']), accepts: 'a colon: use "--header :", or --header-line for a table' },
@@ -166,7 +167,7 @@ const PARAMETERS = {
   'skip-hidden-rows': toggle('skip the rows of an .xlsx table that are hidden or filtered out'),
   placeholder: flag(
     text('STRING'),
-    'STRING stands for {} in CMD, as in xargs, and all braces are left unchanged',
+    'use STRING instead of {} as the placeholder in CMD, like xargs -I; braces are then left unchanged',
     { option: 'placeholder', short: 'I' },
   ),
   workdir: flag(
@@ -182,11 +183,11 @@ const PARAMETERS = {
     { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
-    "clear an item's --makes paths before each attempt; files that you wrote are kept as NAME.yours",
+    "clear an item's --makes paths before each attempt; files that you wrote yourself are kept as NAME.yours",
     { notFromEnvironment: true },
   ),
   'dry-run': toggle(
-    'run nothing; print the first commands that would run and why, which paths are compared, and ' +
+    'run nothing; print the first commands that would run and why, which paths are checked for changes, and ' +
       'which items have already finished ' +
       '(--verbose prints all; --json prints a flockstep-dry-run-v1 object)',
     { notForwarded },
@@ -196,14 +197,14 @@ const PARAMETERS = {
 const PIPELINES = {
   from: flag(
     path('JOB'),
-    'use each done item of the job in this output directory as an input; {} is a directory with ' +
-      'its stdout and its files; follows a job that is running or queued; if repeated, items are ' +
+    'use each successful item of JOB (an output directory) as an input; {} is a directory with that item’s ' +
+      'stdout and files; if JOB is running or queued, its results are read as they arrive; if repeated, items are ' +
       'paired by name; with :::, --table or --each-line, each item runs once for each row',
     { many: true },
   ),
   with: flag(
     path('[NAME=]PATH', PATH_NAME),
-    'every item reads this file, this directory or the results of this job, available as {NAME} if NAME is given; ' +
+    'declare a file, directory or earlier job that every item reads, available as {NAME} if NAME is given; ' +
       'when it changes, the items run again; may be repeated',
     { many: true, notFromEnvironment: true },
   ),
@@ -211,7 +212,8 @@ const PIPELINES = {
     notFromEnvironment: true,
   }),
   gather: toggle(
-    'with --from: combine all items into one once the earlier job is complete; {} has a subdirectory for each',
+    'with --from: combine all items into a single item when the earlier job is complete; ' +
+      '{} is a directory with one subdirectory per earlier item',
   ),
   'group-by': flag(text('COLUMN'), 'like --gather, with one item for each value of this column'),
   'allow-failed': toggle(
@@ -222,13 +224,13 @@ const PIPELINES = {
 const EXPLORATION = {
   engine: flag(
     choice('NAME', ['symcc', 'command']),
-    'how CMD produces new inputs (children): symcc if it is built with SymCC, command if it writes ' +
-      'them to {out} (default: command if CMD has {out}, else symcc)',
+    'how CMD produces new inputs (children): "symcc" if it is built with SymCC, "command" if it writes ' +
+      'them to {out} (default: "command" if CMD contains {out}, otherwise "symcc")',
   ),
   coverage: flag(
     path('BINARY'),
     'the target built with AFL++, which measures the coverage of children; the value may include ' +
-      'arguments, as in "./app-afl -x {}" (default: the arguments of a SymCC target)',
+      'arguments, as in "./app-afl -x {}" (default arguments: those of CMD, if it is a SymCC build)',
   ),
   'sanitizer-build': flag(
     path('BINARY'),
@@ -238,16 +240,17 @@ const EXPLORATION = {
   stdin: toggle('CMD and the --coverage build read the input from standard input'),
   extension: flag(
     fileExtension,
-    'CMD, the --coverage build and the fuzzers get each input under a name that ends in .EXT',
+    'use the extension .EXT for input files passed to CMD, the --coverage build and the fuzzers',
   ),
   keep: flag(
     choice('WHICH', ['new', 'all']),
-    'which children run: those with new coverage, or all',
+    'which generated inputs (children) to keep and run: "new" for those with new coverage, or "all"',
     { fallback: 'new' },
   ),
   reserve: flag(
     integer('N', 0, 1_000_000),
-    'while fewer than N items wait, also keep children that only combine known edges in a new way ' +
+    'when fewer than N items are waiting, also keep generated inputs that add no coverage ' +
+      'but reach a new combination of known edges ' +
       '(default: 2 for each worker, at least 64)',
   ),
   prune: toggle('make SymCC skip branches that the same worker has already tried'),
@@ -308,12 +311,12 @@ const RESULTS = {
   ),
   'max-out-bytes': flag(
     bytes(),
-    'an item that leaves more bytes in {out} fails without a retry, and its files are kept; ' +
+    'maximum total size of {out}; an item that exceeds it fails without a retry, but its files are kept; ' +
       'for stdout and stderr, see --max-output (default: no limit)',
   ),
   'max-out-files': flag(
     integer('N', 1, OUTPUT_FILES_MAX),
-    'an item that leaves more files in {out} fails without a retry, and its files are kept',
+    'maximum number of files in {out}; an item that exceeds it fails without a retry, but its files are kept',
     { fallback: String(OUTPUT_FILES_MAX_DEFAULT) },
   ),
   joblog: flag(path('FILE'), 'append a line per finished item, in GNU parallel’s format', {
@@ -328,20 +331,20 @@ const FAILURES = {
   }),
   'retry-on': flag(
     causes(),
-    'which failures to retry: exit statuses, exit (any status), signal, timeout or ' +
-      'memory (default: all)',
+    'which failures to retry: a list of exit status numbers, "exit" (any status), "signal", "timeout" or ' +
+      '"memory" (default: all)',
     { option: 'retryOn' },
   ),
   'retry-delay': flag(
     delays(seconds(0, ITEM_SECONDS_MAX)),
-    'delay before a retry, without holding a worker; a list such as 10s,5m sets successive ' +
+    'delay before a retry, during which the worker can run other items; a list such as 10s,5m sets successive ' +
       'delays (default: none)',
     { option: 'retryDelaysMs' },
   ),
   'accept-exit': flag(
     exitList(),
-    'exit statuses that count as success besides 0; "any" accepts every status, but no signal; ' +
-      'with "timeout" or "memory", an item that reaches that limit is done too',
+    'exit statuses that count as success besides 0; "any" accepts every status, but not death by a signal; ' +
+      'with "timeout" or "memory", an item that reaches that limit also counts as successful',
     { option: 'acceptExit', fallback: String(MASTER_DEFAULTS.acceptExit) },
   ),
   'max-failures': flag(
@@ -353,7 +356,7 @@ const FAILURES = {
   'retry-failed': toggle('rerun failed items, resetting their attempt counts'),
   rerun: flag(
     choice('WHICH', ['all', 'changed', 'failed']),
-    'rerun finished items: all, those that are outdated or lost, or failed ones; ' +
+    'rerun finished items: "all", "changed" (those whose results are outdated or lost) or "failed"; ' +
       'the newest result is used',
   ),
   touch: toggle(
@@ -378,8 +381,8 @@ const FAILURES = {
     { option: 'failFast' },
   ),
   'stopped-ok': toggle(
-    'exit with status 0 instead of 75 when asked to stop, so that a Slurm job that depends on this ' +
-      'one with afterok starts',
+    'exit with status 0 instead of 75 when asked to stop, so that Slurm jobs with an afterok ' +
+      'dependency on this job can start',
     {
       notForAgent,
       notForwarded,
@@ -390,14 +393,14 @@ const FAILURES = {
 const RESOURCES = {
   workers: flag(
     integer('N', 1, WORKERS_MAX),
-    'commands that each master runs at once (default: the CPUs that the host and the batch system ' +
+    'number of commands that each master runs at once (default: the CPUs that the host and the batch system ' +
       'allow, divided by the number of masters on the host)',
     { short: 'j', alias: 'jobs', notForwarded },
   ),
   timeout: flag(
     NEED_VALUES.timeout,
     'time limit per attempt; 0 = none; with a list such as 1h,4h, an item that runs out of time ' +
-      'gets the next value',
+      'is retried with the next limit in the list',
     { fallback: '0' },
   ),
   'max-time': flag(
@@ -408,13 +411,13 @@ const RESOURCES = {
   ),
   'max-interruptions': flag(
     integer('N', 0, 1_000_000),
-    'fail an item once it has outlasted a whole batch job or --max-time this many times; ' +
+    'fail an item after it has run N times for an entire batch job (or --max-time) without finishing; ' +
       `0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
     { option: 'maxInterruptions', notForAgent },
   ),
   'cpus-per-item': flag(
     NEED_VALUES['cpus-per-item'],
-    'CPUs per command; fewer commands run at once, and OMP_NUM_THREADS and similar ' +
+    'CPUs reserved for each command; this limits how many commands run at once, and OMP_NUM_THREADS and similar ' +
       'variables are set unless you have set them',
     { notForAgent },
   ),
@@ -423,8 +426,8 @@ const RESOURCES = {
   }),
   'memory-per-item': flag(
     NEED_VALUES['memory-per-item'],
-    'memory that one command needs; only as many run at once as fit the host or the batch job; ' +
-      'with a list such as 4G,16G, an item that runs out of memory gets the next value; ' +
+    'memory that one command needs; limits concurrent commands to what fits in the host’s or batch job’s memory; ' +
+      'with a list such as 4G,16G, an item that runs out of memory is retried with the next size; ' +
       'in an exploration, see also --memory-limit',
     { notForAgent },
   ),
@@ -435,7 +438,7 @@ const RESOURCES = {
   'gpus-per-item': flag(
     NEED_VALUES['gpus-per-item'],
     'GPUs reserved for each command, listed in CUDA_VISIBLE_DEVICES and its equivalents; with ' +
-      'a fraction such as 0.5, commands share a GPU, whose memory flockstep does not divide',
+      'a fraction such as 0.5, commands share a GPU, but flockstep does not limit their GPU memory',
     { notForAgent },
   ),
   delay: flag(
@@ -445,7 +448,8 @@ const RESOURCES = {
   ),
   setup: flag(
     text('CMD'),
-    'bash command that runs once on each host before its first item; the commands get the variables that it exports',
+    'bash command that runs once on each host before its first item; ' +
+      'variables that it exports are passed to every item’s command',
     {
       notForAgent,
       anyBytes,
@@ -453,9 +457,9 @@ const RESOURCES = {
   ),
   'shutdown-grace': flag(
     seconds(0, 3600),
-    'how long a stopping master waits for its workers to exit; if set, it is also the ' +
-      'time between TERM and KILL for a command, which is otherwise 2 s, and a TERM to the master ' +
-      'reaches the commands immediately',
+    'how long a stopping master waits for its workers to exit; if you set this option, a SIGTERM to the master ' +
+      'is forwarded to the commands immediately, and they get this long (instead of 2 s) ' +
+      'between SIGTERM and SIGKILL',
     {
       option: 'shutdownGraceMs',
       fallback: String(MASTER_DEFAULTS.shutdownGraceMs / 1000),
@@ -479,16 +483,19 @@ const MASTERS = {
     'a master that writes no heartbeat for this long counts as lost, and the others run its items',
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
-  steal: toggle('ignored: a master always releases items that it cannot start soon', {
-    notForAgent,
-    notForwarded,
-  }),
+  steal: toggle(
+    'has no effect: a master always releases items that it cannot start soon to other masters',
+    {
+      notForAgent,
+      notForwarded,
+    },
+  ),
 };
 
 const FILE_SYSTEM = {
   dir: flag(
     path('DIR'),
-    'coordination directory that every master sees (default: .flockstep in the output directory)',
+    'coordination directory shared by all masters (default: .flockstep in the output directory)',
     { notForwarded },
   ),
   lock: flag(
@@ -499,18 +506,18 @@ const FILE_SYSTEM = {
   ),
   'cluster-timeout': flag(
     seconds(0.1, CLUSTER_TIMEOUT_MS_MAX / 1000),
-    'time limit for each proof of the lock',
+    'time limit for each cross-host lock test (proof)',
     { option: 'clusterTimeoutMs', fallback: String(MASTER_DEFAULTS.clusterTimeoutMs / 1000) },
   ),
   'outage-timeout': flag(
     seconds(OUTAGE_TIMEOUT_MS.least / 1000, OUTAGE_TIMEOUT_MS.most / 1000),
-    'how long to wait for a file server that does not respond (default: 30m, but about one ' +
-      '--member-ttl with --fail-fast or a shortened --member-ttl or --cluster-timeout)',
+    'how long to wait for a file server that does not respond (default: 30m; if you pass --fail-fast or lower ' +
+      '--member-ttl or --cluster-timeout, the default is roughly the value of --member-ttl)',
     { option: 'outageTimeoutMs' },
   ),
   'renew-interval': flag(
     seconds(0, 86_400),
-    'time between two proofs of the lock; 0 = prove once',
+    'interval between cross-host lock tests (proofs); 0 = test only once',
     {
       option: 'renewIntervalMs',
       fallback: String(MASTER_DEFAULTS.renewIntervalMs / 1000),
@@ -518,7 +525,7 @@ const FILE_SYSTEM = {
   ),
   'renew-jitter': flag(
     fraction(0, 0.5),
-    'delay each repeated proof by a random time, up to this fraction of --renew-interval',
+    'delay each periodic lock test by a random time, up to this fraction of --renew-interval',
     {
       option: 'renewJitter',
       fallback: String(MASTER_DEFAULTS.renewJitter),
@@ -531,20 +538,20 @@ const FILE_SYSTEM = {
   ),
   carrier: flag(
     choice('HOW', CARRIER_OPTIONS),
-    'how a master publishes its state to the others: by rewriting one file, by writing new files, or both; ' +
-      'auto measures which suits the file system',
+    'how a master publishes its state to the others: "in-place" rewrites one file, "fresh-name" writes new files, ' +
+      '"both" does both, and "auto" measures which suits the file system',
     { option: 'carrier', fallback: MASTER_DEFAULTS.carrier },
   ),
   shards: flag(
     integer('N', 1, SHARDS_MAX),
     'number of parts into which the record of the items (the ledger) is split, so that masters can ' +
-      'write at once; only a job’s first run can choose it (default: twice the masters, rounded up to a ' +
+      'write at once; can be set only on a job’s first run (default: twice the number of masters, rounded up to a ' +
       'power of two, at least 4; 64 with --join)',
     { option: 'shards' },
   ),
   'snapshot-every': flag(
     integer('N', 2, 1_000_000),
-    'summarise a part of the ledger after at least N writes to it, so that readers can skip them',
+    'write a snapshot of each ledger shard after at least N writes to it, so that the job loads faster',
     { option: 'snapshotEvery', fallback: String(MASTER_DEFAULTS.snapshotEvery) },
   ),
   'cluster-key': flag(
@@ -554,7 +561,7 @@ const FILE_SYSTEM = {
   ),
   'call-journal': flag(
     path('state|DIR'),
-    'where a master records the calls from programs that it has answered: "state" keeps them with the ' +
+    'where a master records the remote procedure calls that it has answered: "state" stores them with the ' +
       'job, so that another host can take over; DIR is a directory on this host',
     { fallback: 'state' },
   ),
@@ -576,13 +583,15 @@ const OUTPUT = {
   ),
   notify: flag(
     text('CMD'),
-    'shell command that runs when the job ends or needs attention; the message is its standard input',
+    'shell command that runs when the job ends or needs attention; it receives the message on standard input',
     { notForAgent, anyBytes },
   ),
   'notify-bugs': toggle('also run the --notify command for each new bug of an exploration', {
     notForAgent,
   }),
-  verbose: toggle('also report the job’s id, its lock and what each master did', { notForAgent }),
+  verbose: toggle('also report the job’s id, the kind of lock in use and what each master did', {
+    notForAgent,
+  }),
   quiet: toggle(
     'print errors only: refused inputs, changed files, failed items, what ended the run',
     {
@@ -603,7 +612,7 @@ const OUTPUT = {
  * the rest.
  */
 const PLACEMENT = {
-  masters: flag(integer('N', 1, MASTERS_MAX), 'masters to start on this host', {
+  masters: flag(integer('N', 1, MASTERS_MAX), 'number of masters to start on this host', {
     fallback: '1',
     notForwarded,
   }),
@@ -620,7 +629,7 @@ const PLACEMENT = {
   create: toggle('create the output and coordination directories if missing (`run` always does)'),
   'leave-idle': flag(
     seconds(0, ITEM_SECONDS_MAX),
-    'leave the job to the other masters, with status 0, after this long without work; 0 = never ' +
+    'exit with status 0 after this long without work, while the other masters continue; 0 = never ' +
       `(default: ${LEAVE_IDLE_SECONDS_DEFAULT} for \`submit\`, else never)`,
   ),
 };
@@ -633,8 +642,8 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account to charge for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'CPUs per batch job (default: the whole node; with --gpus, one for each GPU or ' +
-      'each command that shares it, or what an item needs)',
+    'CPUs per batch job (default: the whole node; with --gpus, one CPU per GPU, or per command if commands ' +
+      'share GPUs, or more if an item needs more)',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs per batch job'),
   'batch-system': flag(
@@ -675,19 +684,19 @@ const OTHERS = {
   fields: toggle('add a column for each JSON field in the last output line'),
   failed: toggle('only failed items'),
   done: toggle('only items that are done'),
-  current: toggle('only items that the last run with input options selected'),
-  findings: toggle('the crashes and hangs of an exploration'),
-  minimize: toggle('shrink the smallest input of the bug ID, or of each open bug'),
+  current: toggle('only items in the most recently specified inputs'),
+  findings: toggle('list an exploration’s crashes and hangs'),
+  minimize: toggle('minimize the smallest input that triggers bug ID (default: every open bug)'),
   'report-file': flag(path('FILE'), 'write the report to FILE; - is standard output', {
     fallback: 'report.html',
     short: 'o',
   }),
-  renew: flag(integer('K', 0, RENEWALS_MAX), 'repeat the proof K times after the first', {
+  renew: flag(integer('K', 0, RENEWALS_MAX), 'repeat the lock test K more times', {
     fallback: '0',
   }),
   'peer-dir': flag(
     path('DIR2'),
-    'the same directory through a second mount; measures locks and visibility between the two',
+    'path to the same directory on a second mount, to test locking and file visibility between mounts',
   ),
   'probe-timeout': flag(seconds(1, 600), 'time limit per probe', { fallback: '20' }),
   now: toggle('also terminate the running commands, and wait for the masters to exit'),
@@ -695,13 +704,13 @@ const OTHERS = {
     fallback: '120',
   }),
   yes: toggle('make the changes; without it, only print them'),
-  master: flag(integer('R', 0, MASTERS_MAX - 1), 'only the leases of the master of rank R'),
-  all: toggle('all leases'),
-  retire: toggle('also remove the job: its ledger, inputs, evidence and logs'),
+  master: flag(integer('R', 0, MASTERS_MAX - 1), 'only leases held by the master with rank R'),
+  all: toggle('select all leases'),
+  retire: toggle('also remove the job: its ledger, inputs, lock proof records and logs'),
   replaced: toggle('also remove the results that newer ones have replaced', {
     notFromEnvironment: true,
   }),
-  files: toggle('also remove the output files of finished items, which stay done', {
+  files: toggle('also remove the output files of finished items; the items still count as done', {
     notFromEnvironment: true,
   }),
   contents: toggle('also read every stored file; results with a damaged file then count as lost', {
@@ -712,7 +721,7 @@ const OTHERS = {
   'max-seconds': flag(seconds(1, YEAR_SECONDS), 'stop removing after this time'),
   parent: flag(
     integer('PID', 1, 2 ** 31 - 1),
-    'the parent process: report only to it, and stop gracefully when it exits',
+    'PID of the parent process; the master reports only to that process, and stops gracefully when it exits',
     { hidden: true },
   ),
   follow: toggle('print the output as it is written, until the item finishes', { short: 'f' }),

@@ -11,22 +11,22 @@ import type { CommandSpec } from './table.ts';
  * meant, with a description of what each sets.
  */
 const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[] = [
-  ['-o --out --outdir --output-dir', { output: 'the directory of the job' }],
-  ['--chdir --wd --cwd --work-dir -C -D', { workdir: 'where each command starts' }],
+  ['-o --out --outdir --output-dir', { output: 'the output directory' }],
+  ['--chdir --wd --cwd --work-dir -C -D', { workdir: 'the working directory of each command' }],
   [
     '--mem --memory --mem-per-cpu --mem-per-gpu --memfree --memsuspend',
     {
-      'memory-per-item': 'the memory of one command',
+      'memory-per-item': 'the memory that each command needs',
       'batch-option': 'an option of the batch job',
     },
   ],
   [
     '--cpus-per-task --cpus --threads -c',
-    { 'cpus-per-item': 'the CPUs of one command', cpus: 'the number per batch job' },
+    { 'cpus-per-item': 'the CPUs per command', cpus: 'the CPUs per batch job' },
   ],
   [
     '--gres --gpus --gpus-per-task --gpus-per-node -G',
-    { 'gpus-per-item': 'the GPUs of one command', gpus: 'the number per batch job' },
+    { 'gpus-per-item': 'the GPUs per command', gpus: 'the GPUs per batch job' },
   ],
   ['--retries', { 'max-attempts': 'the number of attempts per item' }],
   ['-p', { partition: 'the partition' }],
@@ -45,7 +45,7 @@ export const hintForOption = (
 ): string | null => {
   const name = typed.startsWith('--') ? typed.replace(/=.*/s, '') : typed.slice(0, 2);
   if (name === '--touch' && takesCommand === true)
-    return 'only `flockstep run` can accept existing results';
+    return '--touch is supported only by `flockstep run`';
   const [, meanings = {}] = MEANINGS.find(([names]) => names.split(' ').includes(name)) ?? [];
   const hints = Object.entries(meanings)
     .filter(([flag]) => flags.includes(flag as FlagName))
@@ -54,7 +54,8 @@ export const hintForOption = (
   const [, advice] = PARALLEL_OPTIONS.find(([names]) => names.split(' ').includes(name)) ?? [];
   if (advice === undefined || takesCommand !== true) return own;
   const named = Array.from(advice.matchAll(/(?<!\S)--([a-z-]+)/g), ([, flag]) => flag as FlagName);
-  if (!named.every((flag) => flags.includes(flag))) return own ?? 'this command has no equivalent';
+  if (!named.every((flag) => flags.includes(flag)))
+    return own ?? 'this command has no equivalent option';
   const guess = `if you mean GNU parallel’s ${name}: ${advice}`;
   // For `submit`, a single letter is more likely an option of the batch system.
   if (flags.includes('batch-option') && name.length === 2)

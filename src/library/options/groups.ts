@@ -52,7 +52,9 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
   if (mark === undefined) return;
   const option = values.input === undefined ? '--table' : '--input';
   if ((values.input ?? values.table) !== undefined && mark.endsWith('+'))
-    refuseUsage(`${mark} cannot pair values with ${option}: put the pairs into a table`);
+    refuseUsage(
+      `${mark} cannot pair values with the items from ${option}; list each pair as a row of a --table file`,
+    );
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
     refuseUsage(
       '::: conflicts with --feedback or an exploration, because generated files have no column values',

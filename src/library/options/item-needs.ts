@@ -57,7 +57,7 @@ export const itemNeedsOf = (
   if (values.input !== undefined)
     refuseUsage(
       `--${first.flag} {${first.column}} refers to a column, but --input files have no columns: ` +
-        'list them in a --table',
+        'list the files and their values in a CSV file, and pass it to --table',
     );
   const amount = (flag: NeedFlag, share: number): number =>
     isColumn(values[flag]) ? Math.min(Number.MAX_SAFE_INTEGER, Math.floor(share)) : 0;

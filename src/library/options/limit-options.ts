@@ -28,7 +28,8 @@ export const limitOptionsOf = (
   const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
   if (laterTimeoutsMs.length > 0 && isSearch === true)
     refuseUsage(
-      '--timeout takes one value with --feedback or in an exploration, where a timeout is not a failure',
+      '--timeout takes one value, not a list, with --feedback or in an exploration, ' +
+        'because a timeout does not count as a failure there',
     );
   return {
     ...(laterTimeoutsMs.length > 0 && { laterTimeoutsMs }),

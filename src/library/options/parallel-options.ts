@@ -21,7 +21,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['--link --xapply', ':::+ pairs values, as in ::: a b :::+ 1 2'],
   [
     '-n -N -L -l -m -X -s -x --xargs --max-args --max-replace-args --max-lines --max-chars --exit',
-    'each command gets one item, and there is no option for several',
+    'flockstep runs one command per item, and cannot pass several items to one command',
   ],
   [
     '--pipe --spreadstdin --pipepart --pipe-part --block --block-size --block-timeout --recstart --recend ' +
@@ -32,17 +32,20 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
     '-E -e --eof --filter --shuf --trim',
     'flockstep has no such option; prepare the list with another tool, and pipe it to --each-line -',
   ],
-  ['-r --no-run-if-empty', 'omit it, because no command runs for an empty line or list'],
+  [
+    '-r --no-run-if-empty',
+    'omit this option: flockstep never runs a command for an empty line or list',
+  ],
 
   // The command
-  ['-i --replace', '{} needs no option, and -I STRING chooses another placeholder'],
+  ['-i --replace', '{} is replaced by default; to use a different placeholder, pass -I STRING'],
   [
     '--plus --rpl --parens --bnr --bner --dnr --er',
     `flockstep does not support additional placeholders; ` +
       `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
-  ['-q --quote', 'omit it, because flockstep starts no shell'],
-  ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],
+  ['-q --quote', 'omit this option: flockstep runs commands directly, without a shell'],
+  ['--env --record-env --session', 'omit this option: commands inherit all exported variables'],
   ['--process-slot-var', 'use $FLOCKSTEP_WORKER for the slot number, which starts at 1'],
   ['--nice', 'put nice before the command, as in nice -n 10 CMD'],
   [
@@ -65,7 +68,10 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
     '--halt --halt-on-error',
     '--max-failures 1 stops the run after a failed item; no option stops it after a success',
   ],
-  ['--resume', 'omit it, because a repeated command runs only the unfinished items'],
+  [
+    '--resume',
+    'omit this option: repeating the command line resumes the job and runs only the unfinished items',
+  ],
   ['--resume-failed', '--retry-failed runs the failed and the unfinished items'],
   ['--termseq --term-seq', '--shutdown-grace sets the time between TERM and KILL'],
   ['--wait', '`flockstep wait JOB` waits until a job has finished'],
@@ -87,7 +93,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['--jl', '--joblog FILE writes the job log'],
   [
     '-t -v --dryrun --dr --shellquote --shell-quote',
-    '--dry-run prints the commands, and runs nothing',
+    '--dry-run prints the commands without running them',
   ],
   [
     '--bar --eta --total-jobs --total',
@@ -95,7 +101,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ],
   [
     '--will-cite --no-notice --citation --gnu --plain --silent --no-keep-order',
-    'omit it, because flockstep does not need it',
+    'omit this option: flockstep does not need it',
   ],
 
   // Other hosts
@@ -108,7 +114,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ],
   [
     '--transfer --transferfile --transfer-file --tf --return --trc --cleanup --basefile --bf --rsync-opts',
-    'flockstep does not copy files between hosts, which must share a directory',
+    'flockstep does not copy files between hosts; put the files in a directory that all hosts share',
   ],
 
   [
@@ -123,6 +129,6 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
  */
 export const hintForValue = (name: FlagName, value: string): string | null => {
   if (name === 'results') return '--export DIR writes the output of each item to files';
-  if (name === 'workers' && /^\+|%$/.test(value)) return 'without -j, one command runs per CPU';
+  if (name === 'workers' && /^\+|%$/.test(value)) return 'omit -j to run one command per CPU';
   return null;
 };

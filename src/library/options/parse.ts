@@ -92,7 +92,7 @@ const expandHome = (path: string, source: string, environment: Environment): str
   if (start === undefined || existsSync(start)) return path;
   if (start !== '~')
     refuseUsage(
-      `${source} ${printable(path)}: only a shell expands ${start}, so use the full path`,
+      `${source} ${printable(path)}: flockstep does not expand ${start}; use the full path`,
     );
   return (environment['HOME'] || homedir()) + path.slice(start.length);
 };

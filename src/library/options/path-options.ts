@@ -37,12 +37,12 @@ const checkDeclaration = (
       ({ word }) => word === 'scratch',
     )
   )
-    refuse('{scratch} is removed after the command');
+    refuse('output cannot be in {scratch}, which is removed when the command exits');
   const stores = [outputLayout.results, outputLayout.files].map((it) => `${context.output}/${it}`);
   const own = [context.dir, ...stores].find((it) =>
     isWithinDirectory(resolve(context.directory, text), it),
   );
-  if (own !== undefined) refuse(`the job keeps its own files in ${own}`);
+  if (own !== undefined) refuse(`${own} is reserved for flockstep; choose a path outside it`);
 };
 
 const checkCleaned = (makes: readonly string[], placeholder: string | undefined): void => {

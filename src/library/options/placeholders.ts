@@ -5,7 +5,7 @@ import { leavesGroupsToCommand, splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
 
 const LEFT_TO_COMMAND =
-  'the command seems to be GNU parallel, so it gets ::: and the values after it as arguments';
+  'the command seems to be GNU parallel, so flockstep passes ::: and the values after it to the command unchanged';
 
 /**
  * These warnings are printed even with --quiet, because items could otherwise be marked as done

@@ -195,8 +195,8 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
   const isAlike = extname(input) !== '' && extname(input) === extname(program);
   if (!isAlike && dirname(program) === '.') return;
   refuseUsage(
-    `${JSON.stringify(program)} appears before -- as if it were the command: ` +
-      `the shell expanded a pattern; write --input DIR --include 'PATTERN'`,
+    `${JSON.stringify(program)} is an unexpected argument before --, probably because ` +
+      `the shell expanded a pattern; to select files by pattern, write --input DIR --include 'PATTERN'`,
   );
 };
 
@@ -266,7 +266,7 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
   const spec = valuesSpecOf(values, combinations);
   if (spec?.kind !== 'combinations') return { inputs, values: spec, command, combinations };
   if (given.length > 0 && [...inputs, ...filesOf(spec)].filter((path) => path === '-').length > 1)
-    refuseUsage('only one list can come from standard input: write the other to a file');
+    refuseUsage('only one list can come from standard input: pass the other list as a file');
   const hasPositions =
     spec.hasHeader === true && (values.from ?? values.placeholder ?? table) === undefined;
   return {
@@ -388,7 +388,9 @@ const checkWatch = (values: FlagValues, items: Sources): void => {
   const isReadOnce =
     inputs.length === 0 ? items.values !== null : inputs.every((path) => path === '-');
   if (values.watch === true && isReadOnce)
-    refuseUsage('--watch needs a directory as --input: a list is read once');
+    refuseUsage(
+      '--watch needs a directory as --input; a list of inputs cannot be watched for changes',
+    );
   if (values['watch-idle'] !== undefined && values.watch !== true)
     refuseUsage('--watch-idle requires --watch');
 };

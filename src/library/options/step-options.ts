@@ -29,7 +29,7 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
       refuseUsage(`--with ${name}: {${name}} is already a placeholder, so choose a different name`);
     if (isExploring(parsed) || parsed.values.feedback === true)
       refuseUsage(
-        '--with conflicts with --feedback or an exploration: name the file in the command',
+        '--with conflicts with --feedback or an exploration: put the path of the file directly in the command instead',
       );
     shared.set(name, given);
   }
@@ -45,10 +45,12 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
     const alone = (['gather', 'group-by', 'allow-failed'] as const).find((name) => typed.has(name));
     return alone === undefined
       ? undefined
-      : refuseUsage(`--${alone} needs --from with the earlier job`);
+      : refuseUsage(`--${alone} needs --from to specify the job whose results it applies to`);
   }
   if (isExploring(parsed))
-    refuseUsage('--from cannot be used with an exploration, whose inputs are files');
+    refuseUsage(
+      '--from cannot be used with an exploration; pass the seed files with --input instead',
+    );
   for (const name of ['feedback', 'watch', 'once-per-content'] as const)
     if (values[name] === true)
       refuseUsage(
@@ -73,7 +75,9 @@ export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions |
     refuseUsage(`--from and --with may be given at most ${JOBS_MAX} times`);
   if (options === undefined && !hasValues) {
     if (nameTemplate !== undefined)
-      refuseUsage('--name needs --table, --each-line, ::: or --from: a file keeps its own name');
+      refuseUsage(
+        '--name needs --table, --each-line, ::: or --from; items from --input are named after their files',
+      );
     if (input === undefined)
       refuseUsage('--with requires --input, --table, --each-line, ::: or --from');
   }

@@ -80,7 +80,7 @@ const PLACEHOLDERS: Topic = {
   paragraphs: paragraphs(`
     In CMD, {} is the input’s path, {/} its base name, {//} its directory, {.} the path without its
     extension, {/.} the base name without it, {#} its position among the inputs, from 1, and {id}
-    its SHA-256. {rel} is its path below the directory of --input, and {rel.} that without the
+    its SHA-256. {rel} is its path below the directory of --input, and {rel.} is {rel} without the
     extension. {out} is an empty directory: the files that the command leaves there become part of
     its result. {scratch} is an empty directory on the local disk that is removed afterwards. If CMD
     has no placeholder, the path is appended to it. Other braces are left unchanged.
@@ -92,8 +92,8 @@ const PLACEHOLDERS: Topic = {
     them: \`::: a b :::+ 1 2\` runs only \`a 1\` and \`b 2\`. Together with --input, --table or
     --each-line, each item runs once for each combination; with --input, {} is still the file.
 
-    With --from, {} is a directory with the stdout and the files of the earlier item, whose name and
-    values the item keeps.
+    With --from, {} is a directory with the stdout and the files of an item in the earlier job. The
+    new item inherits that item’s name and values.
 
     If a table has a column called size, {size} is its value in the item’s row. The environment
     variable size has that value too, unless it was already set. The suffixes /, //, . and /. also
@@ -106,7 +106,8 @@ const PLACEHOLDERS: Topic = {
     If CMD needs a literal {}, choose another placeholder: with \`-I %\`, % stands for the input and
     all braces are left unchanged. {out} is then not replaced either, so write FLOCKSTEP_OUT in the
     command line to get that directory.`),
-  reference: '[How commands run](running-commands.md#placeholders) has the placeholders of CMD.',
+  reference:
+    '[How commands run](running-commands.md#placeholders) lists the placeholders that CMD can contain.',
 };
 
 const VARIABLES: Topic = {
@@ -162,7 +163,7 @@ const JOB_MEANINGS = {
 
 export const STEERING_MEANINGS = {
   ...JOB_MEANINGS,
-  'cluster-key': 'the key file of the masters, if they were started with one',
+  'cluster-key': 'the key file that the masters were started with, if any',
 };
 
 const READS_JOB = {
@@ -211,9 +212,9 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
   {
     ...STEERS_JOB,
     name: 'pause',
-    summary: 'start no more commands until `resume`; running ones finish',
+    summary: 'pause a job until `resume`; running commands still finish',
     description: ['The job stays paused for masters that join later, and in its next run.'],
-    examples: [{ line: 'flockstep pause', what: 'the default job' }],
+    examples: [{ line: 'flockstep pause', what: 'the job in . or flockstep-out' }],
   },
   {
     ...STEERS_JOB,
@@ -222,7 +223,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     description: [
       'This command does not start a master. To resume a job that has stopped, repeat its command line.',
     ],
-    examples: [{ line: 'flockstep resume', what: 'the default job' }],
+    examples: [{ line: 'flockstep resume', what: 'the job in . or flockstep-out' }],
   },
   {
     ...STEERS_JOB,
@@ -235,14 +236,14 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     description: [
       'Specify each ITEM as for `logs`. To run a cancelled item after all, pass --retry-failed to `run` or `add`.',
     ],
-    examples: [{ line: 'flockstep cancel case-4.txt case-9.txt', what: 'two hung items' }],
+    examples: [{ line: 'flockstep cancel case-4.txt case-9.txt', what: 'cancel two items' }],
   },
   {
     ...STEERS_JOB,
     name: 'add',
     operands: '[DIR] [::: VALUE …]',
     maxOperands: Infinity,
-    summary: 'add items to a job, which runs its command on them',
+    summary: 'add items to an existing job',
     description: [
       'A later run includes the added items if its input options are unchanged or omitted. ' +
         'A run with different input options sets the added items aside.',
@@ -254,7 +255,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
       ...STEERS_JOB.flags,
     ],
     basics: {
-      input: 'a directory, a file of paths, or - to read paths',
+      input: 'a directory, or a file that lists paths (- for stdin)',
       'each-line': 'each line of a file is an item',
       table: 'each row of a CSV file is an item',
       'retry-failed':
@@ -263,7 +264,7 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     },
     examples: [
       { line: 'flockstep add --input more-cases', what: 'each file below more-cases' },
-      { line: 'flockstep add ::: fast slow ::: 4 5', what: 'four more pairs' },
+      { line: 'flockstep add ::: fast slow ::: 4 5', what: 'add all four combinations' },
       { line: 'flockstep add --retry-failed', what: 'retry all failed items' },
     ],
   },
@@ -288,11 +289,11 @@ export const COMMANDS: readonly CommandSpec[] = [
       the job.`),
     flags: ['masters', 'touch', ...JOB_FLAGS],
     basics: {
-      input: 'a directory, a file of paths, or - to read paths',
-      table: 'each row of a CSV file is an item, and {column} its value',
+      input: 'a directory, or a file that lists paths (- for stdin)',
+      table: 'one item per CSV row; {NAME} is the value in column NAME',
       output: 'where results go (default: flockstep-out)',
       makes: 'a file that the command writes, such as out/{/.}.png',
-      workdir: 'where each command starts, such as runs/{#}',
+      workdir: 'working directory of each command, such as runs/{#}',
       workers: 'commands to run at once (default: one per CPU)',
       timeout: 'time limit per command, such as 90, 10m or 2h',
       'accept-exit': 'nonzero exit statuses to accept, such as 10,20',
@@ -303,14 +304,14 @@ export const COMMANDS: readonly CommandSpec[] = [
     },
     examples: [
       { line: 'flockstep run --input cases -- ./solve {}', what: 'each file below cases' },
-      { line: 'flockstep run -- ./simulate {1} {2} ::: fast slow ::: 1 2 3', what: 'each pair' },
+      { line: 'flockstep run -- ./simulate {1} {2} ::: fast slow ::: 1 2 3', what: 'all 6 pairs' },
       {
         line: 'flockstep run -j 4 --each-line commands.txt -- bash -o pipefail -c {}',
         what: 'each line is a command',
       },
       {
         line: 'find . -name "*.smt2" | flockstep run --input - --accept-exit 1 --json -- cvc5 {}',
-        what: 'a piped list, a JSON report',
+        what: 'read paths from a pipe, and print a JSON report',
       },
     ],
   },
@@ -322,7 +323,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     description: paragraphs(`
       Like \`run\`, but each execution of CMD produces new inputs, called children. flockstep
       measures the coverage of each child on the host that produced it, and runs those with new
-      coverage next. --timeout is 90 s by default, and an execution that reaches it has not failed.
+      coverage next. --timeout is 90 s by default, and a timeout does not count as a failure.
       A SymCC target may exit with any status. In the output directory, corpus/ has the inputs that
       were kept, and crashes/ and hangs/ have the findings.
 
@@ -331,13 +332,13 @@ export const COMMANDS: readonly CommandSpec[] = [
     basics: {
       input: 'the seeds: a directory, or a file of paths',
       output: 'where results go (default: flockstep-out)',
-      engine: 'symcc, or command for an executor that writes to {out}',
+      engine: '"symcc", or "command" if CMD writes new inputs to {out}',
       coverage: 'the target built with afl-cc, to measure coverage',
       stdin: 'the target reads standard input',
-      keep: 'new: inputs with new coverage (default), or all',
+      keep: 'inputs to keep: "new" (new coverage; default) or "all"',
       fuzzers: 'also run N afl-fuzz instances on each host',
       timeout: 'time limit per execution (default: 90)',
-      'max-time': 'time limit of the run; the next run resumes',
+      'max-time': 'stop after this time; the job can be resumed',
       plateau: 'stop after this long without new coverage',
       'stop-on-finding': 'stop at a new crash or hang, with status 77',
     },
@@ -384,7 +385,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       rank: 'rank of this master (default: automatic)',
       join: 'join the running masters, or start alone',
       create: 'create the directories if missing',
-      input: 'as for run; the other options of run apply too',
+      input: 'the inputs (the other `run` options also apply)',
       output: 'where results go, the same on every host',
       dir: 'coordination directory (default: .flockstep in the output)',
       'run-id': 'name of the run, if no launcher sets one',
@@ -401,7 +402,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       },
       {
         line: 'flockstep master --join --create --input in --output out -- ./solve {}',
-        what: 'in any number of batch jobs, whenever they start',
+        what: 'run this in each batch job; masters join as they start',
       },
     ],
   },
@@ -411,8 +412,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     summary: `run a job on ${ANY_SYSTEM}, until it is done`,
     description: paragraphs(`
       Checks the inputs and the command, submits one batch job (an allocation) for each node, and
-      returns. Each batch job runs one master. If you repeat the command line, it submits only as
-      many batch jobs as are missing from --nodes. Their logs are in allocations/ in the output
+      returns. Each batch job runs one master. If you repeat the command line, it submits only
+      enough batch jobs to bring the total back to --nodes. Their logs are in allocations/ in the output
       directory.
 
       Each batch job gets at least what the largest item needs according to --cpus-per-item, --memory-per-item
@@ -432,7 +433,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       ...JOB_FLAGS,
     ],
     meanings: {
-      'dry-run': 'submit nothing; print the batch script, with --json as the field `script`',
+      'dry-run':
+        'print the batch script without submitting it (with --json, in the `script` field)',
       json: 'print the ids of the new batch jobs as one JSON object',
       quiet: 'print errors only',
       'max-time': 'stop the job this long after its first batch job has started',
@@ -447,7 +449,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       gpus: 'GPUs per batch job',
       'batch-option': `extra options for ${ANY_SUBMIT_PROGRAM}, e.g. "--qos=long"`,
       'max-replacements': 'maximum resubmissions per batch job (default: 20)',
-      input: 'as for run; the other options of run apply too',
+      input: 'the inputs (the other `run` options also apply)',
       'dry-run': 'print the batch script',
     },
     examples: [
@@ -469,7 +471,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       running or queued. If an error ended the job, \`wait\` exits with the status of that error.`),
     flags: ['output', 'dir', 'progress', 'quiet', 'json'],
     schema: 'flockstep-status-v1',
-    examples: [{ line: 'flockstep wait out', what: 'between two steps of a pipeline' }],
+    examples: [{ line: 'flockstep wait out', what: 'wait before starting the next step' }],
   },
   {
     ...NO_OPERANDS,
@@ -485,9 +487,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     flags: ['size', 'rank', 'join', 'create', ...AGENT_FLAGS],
     meanings: {
       input: 'initial inputs: a directory or a list of paths (default: none)',
-      workers: 'items that the program may have claimed or asked for at once (default: 64)',
+      workers:
+        'maximum number of items that the parent program may hold or request at once (default: 64)',
       timeout: 'take back an item that is not completed in this time (default: never)',
-      watch: 'keep scanning --input for new files; not read from the environment',
+      watch: 'keep scanning --input for new files (cannot be set by an environment variable)',
       json: 'add the report (flockstep-report-v1) to the last message, whose type is "ended"',
       quiet: 'print nothing on standard error',
     },
@@ -500,12 +503,12 @@ export const COMMANDS: readonly CommandSpec[] = [
       input: 'initial inputs (default: none)',
       workers: 'items that the program may hold at once (default: 64)',
       timeout: 'take back an item that is not completed in this time',
-      'cluster-key': 'authenticates calls and replies',
+      'cluster-key': 'key file that authenticates messages between masters',
     },
     examples: [
       {
         line: 'flockstep agent --join --create --dir /shared/job --output /shared/out',
-        what: 'started by a program, with pipes',
+        what: 'start this from your program, with stdin and stdout piped',
       },
     ],
   },
@@ -541,7 +544,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
     meanings: {
       dir: 'the directory to test',
-      lock: 'kind of lock to prove (default: flock); auto tries flock, then fcntl, as a job does',
+      lock: 'type of file lock to test (default: flock); auto tries flock and then fcntl, as `run` does',
       output: 'output directory to probe (default: a new one inside --dir)',
       create: 'create the directory if missing',
     },
@@ -550,7 +553,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       create: 'create it if missing',
       size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
-      renew: 'repeat the proof K times',
+      renew: 'repeat the lock test K times',
       json: 'print one JSON object on standard output',
     },
     schema: 'flockstep-qualification-v1',
@@ -571,19 +574,20 @@ export const COMMANDS: readonly CommandSpec[] = [
     minOperands: 1,
     maxOperands: 1,
     wants: 'one directory',
-    summary: 'check whether a directory suits several hosts, and what to change',
+    summary: 'check whether hosts can share a directory, and suggest fixes',
     description: paragraphs(`
       Checks the mount options and times each operation that masters need, in a temporary directory
-      inside DIR. One host cannot prove the lock: use \`qualify\` for that.
+      inside DIR. It cannot test locking between hosts: use \`qualify\` for that.
 
-      Exit status: 0 fit for several hosts; 1 fit, with remarks; 65 not fit for several hosts; 69 unusable.`),
+      Exit status: 0 suitable for several hosts; 1 suitable, with warnings; 65 not suitable for
+      several hosts; 69 unusable.`),
     flags: ['peer-dir', 'probe-timeout', 'json'],
     schema: 'flockstep-doctor-v1',
     examples: [
-      { line: 'flockstep doctor /shared/job', what: 'a new file system' },
+      { line: 'flockstep doctor /shared/job', what: 'check a file system before first use' },
       {
         line: 'flockstep doctor /mnt/a --peer-dir /mnt/b --json',
-        what: 'one share mounted twice (NFS 3: nosharecache; SMB: nosharesock)',
+        what: 'one share mounted twice, with nosharecache (NFS 3) or nosharesock (SMB)',
       },
     ],
   },
@@ -614,8 +618,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     schema: 'flockstep-logs-v1',
     examples: [
       { line: 'flockstep logs --failed', what: 'why items failed' },
-      { line: 'flockstep logs out case-4.txt', what: 'one input of the job in out' },
-      { line: 'flockstep logs --follow case-4.txt', what: 'while it runs' },
+      { line: 'flockstep logs out case-4.txt', what: 'one item of the job in ./out' },
+      { line: 'flockstep logs --follow case-4.txt', what: 'stream the output of a running item' },
     ],
   },
   {
@@ -629,16 +633,17 @@ export const COMMANDS: readonly CommandSpec[] = [
       last, and with - for an empty value. The command works while the job runs. If .flockstep was
       removed, it reads results/ and failures/ alone.
 
-      --columns chooses among: ${COLUMNS_HELP}. A table, CSV and JSON lines have state and
-      state-reason if any item is not up to date.
+      --columns chooses among: ${COLUMNS_HELP}. Table, CSV and JSON Lines output also include the
+      state and state-reason columns if any item is not up to date.
 
       Each parameter of the items is a column too: 1, 2 and so on for values, or the column names of
-      --table. So is each field, if the last line of a command’s standard output is a JSON object of
-      up to 1 MiB. After {"loss":1,"stats":{"time":2}}, the fields are called loss and stats.time.
+      --table. If the last line of a command’s standard output is a JSON object of up to 1 MiB, its
+      fields are also columns. For example, {"loss":1,"stats":{"time":2}} adds loss and stats.time.
 
       If names collide, \`{name}\` is your parameter, \`.name\` is your field, and \`(name)\` is the
-      built-in column. Without these marks, a name from input to path in the list above, such as
-      status, means the built-in column. A later name, such as timeout, means your parameter or field.
+      built-in column. A bare name means the built-in column if it is listed above between \`input\`
+      and \`path\` inclusive, such as \`status\`. For names listed after \`path\`, such as
+      \`timeout\`, your parameter or field takes precedence.
 
       With --csv, text that begins with =, +, -, @, a tab or a carriage return is prefixed with
       an apostrophe, because a spreadsheet would run it as a formula. Negative numbers are exempt. --raw
@@ -667,7 +672,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     meanings: {
       ...JOB_MEANINGS,
       all: 'include items that are running or waiting',
-      print: 'the stored output of the items, in the order of the inputs',
+      print: 'print the stored output of each item, in input order',
       export: 'write each input’s stdout, stderr and {out} files to DIR/NAME',
     },
     examples: [
@@ -707,7 +712,7 @@ export const COMMANDS: readonly CommandSpec[] = [
         line: 'flockstep findings out 3fa9',
         what: 'the report of one bug, and how to reproduce it',
       },
-      { line: 'flockstep findings out --minimize', what: 'a small input for each open bug' },
+      { line: 'flockstep findings out --minimize', what: 'shrink the input of each open bug' },
     ],
   },
   {
@@ -741,7 +746,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       Exit status: 0 all checks pass; 1 a check fails.`),
     flags: ['output', 'dir', 'contents', 'json'],
     schema: 'flockstep-verification-v1',
-    examples: [{ line: 'flockstep verify out', what: 'a finished run, with its results' }],
+    examples: [{ line: 'flockstep verify out', what: 'check a finished job and its results' }],
   },
   {
     name: 'inspect',
@@ -810,7 +815,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       Exit status: 0 nothing needs attention; 1 something does.`),
     flags: ['output', 'dir', 'json', 'parent'],
     schema: 'flockstep-why-v1',
-    examples: [{ line: 'flockstep why', what: 'the default job' }],
+    examples: [{ line: 'flockstep why', what: 'the job in . or flockstep-out' }],
   },
   ...STEERING_COMMANDS,
   {
@@ -819,8 +824,8 @@ export const COMMANDS: readonly CommandSpec[] = [
     operands: 'list|release [DIR] [ITEM]',
     minOperands: 1,
     maxOperands: 3,
-    wants: 'list or release, and optionally a job directory and an item',
-    summary: 'show which master holds which item, or take items back',
+    wants: '"list" or "release", optionally followed by a job directory and an item',
+    summary: 'list the items that each master has claimed, or release them',
     description: paragraphs(`
       A lease is one master’s exclusive right to run an item. \`list\` shows each leased item with
       that master and the lease’s token, a number that increases each time the item is leased.
@@ -837,7 +842,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     flags: ['master', 'all', 'yes', 'output', 'dir', 'json'],
     schema: 'flockstep-leases-v1',
     examples: [
-      { line: 'flockstep leases list /shared/job', what: 'who holds what' },
+      { line: 'flockstep leases list /shared/job', what: 'list the claimed items' },
       { line: 'flockstep leases release /shared/job 3fa9c1 --yes', what: 'run one item elsewhere' },
     ],
   },
@@ -859,7 +864,8 @@ export const COMMANDS: readonly CommandSpec[] = [
       Only two options remove results. --replaced removes earlier attempts, the results for earlier
       contents of an input, stored files and pickles that no result refers to, and the states that
       \`iterate\` has stored for earlier programs. --files removes the files from {out} and output
-      above 64 KiB. Its items stay done, as do those of later steps, and --rerun all remakes the
+      above 64 KiB. The affected items still count as done, as do those of later pipeline
+      steps; --rerun all regenerates the
       files. If a run starts meanwhile, \`gc\` stops with status 69.
 
       --retire removes the job itself. The next run then starts a new job, which runs all items
@@ -888,18 +894,18 @@ export const COMMANDS: readonly CommandSpec[] = [
     ],
     schema: 'flockstep-collection-v1',
     basics: {
-      yes: 'make the changes; without it, only print them',
+      yes: 'actually remove the files (default: only show a preview)',
       replaced: 'also remove results that newer ones have replaced',
-      files: 'also remove output files; their items stay done',
+      files: 'also remove output files; items still count as done',
       retire: 'also remove the finished job: the next run starts a new one',
-      unfinished: 'retire the job even if items are left',
+      unfinished: 'allow --retire even if the job has unfinished items',
       'max-files': 'remove at most N files and directories',
       'max-seconds': 'stop removing after this time',
     },
     examples: [
       { line: 'flockstep gc out', what: 'show disk usage' },
       { line: 'flockstep gc out --yes --replaced', what: 'keep only the newest results' },
-      { line: 'flockstep gc out --yes --retire --max-seconds 600', what: 'once the run is over' },
+      { line: 'flockstep gc out --yes --retire --max-seconds 600', what: 'remove a finished job' },
     ],
   },
   {

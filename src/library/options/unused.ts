@@ -45,7 +45,7 @@ const hasFileItems = (values: FlagValues, line: Line): boolean =>
 const RULES: readonly Rule[] = [
   {
     flags: ['include', 'exclude', 'watch', 'watch-idle'],
-    why: 'without a directory as --input',
+    why: 'unless --input is a directory',
     holds: (_, { areDirectories }) => !areDirectories.includes(true),
   },
   {
@@ -63,7 +63,7 @@ const RULES: readonly Rule[] = [
   { flags: ['rehash'], why: 'without --input', holds: ({ input }) => input === undefined },
   {
     flags: ['null'],
-    why: 'without a list as --input, --each-line or ::::',
+    why: 'unless a list is read with --input, --each-line or ::::',
     holds: (values, line) => !readsLines(values, line),
   },
   {
@@ -78,7 +78,7 @@ const RULES: readonly Rule[] = [
   },
   {
     flags: ['accept-exit'],
-    why: 'on memory without --enforce-memory',
+    why: 'for the value "memory" unless you also pass --enforce-memory',
     holds: (values) =>
       accepts(values['accept-exit'] ?? [], 'memory') && values['enforce-memory'] !== true,
   },
@@ -168,5 +168,8 @@ export const findUnusedOptions = (parsed: Parsed, isDirectory = mayBeDirectory):
     return [`${names.join(' and ')} ${names.length === 1 ? 'has' : 'have'} no effect ${why}`];
   });
   const dropped = SEEM_TO_ADD_UP.filter((name) => repeated.has(name) && isShown(name));
-  return [...unused, ...dropped.map((name) => `only the last --${name} is used`)];
+  return [
+    ...unused,
+    ...dropped.map((name) => `--${name} was repeated; only the last value is used`),
+  ];
 };

@@ -57,7 +57,7 @@ export const delays = (kind: ValueKind<number>): ValueKind<readonly number[]> =>
 
 export const causes = (): ValueKind<readonly (number | FailureCause)[]> => ({
   placeholder: 'LIST',
-  accepts: `a list of exit statuses from 1 to 255 and of ${FAILURE_CAUSES.join(', ')}, such as 75,signal`,
+  accepts: `a list of exit statuses (1 to 255) or failure causes (${FAILURE_CAUSES.join(', ')}), such as 75,signal`,
   read: (text) =>
     parseList(
       text,

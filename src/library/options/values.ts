@@ -108,7 +108,7 @@ export const YEAR_SECONDS = 365 * 86_400;
  */
 export const allocationTime = (): ValueKind<number> => ({
   placeholder: 'T',
-  accepts: 'a time from a minute to a year, as 30m, 2h, 1d, 2:00:00 or 1-12:00:00',
+  accepts: 'a duration from 1 minute to 1 year, such as 30m, 2h, 1d, 2:00:00 or 1-12:00:00',
   read: (value) => (/^[\d.]*$/.test(value) ? undefined : seconds(60, YEAR_SECONDS).read(value)),
 });
 
@@ -217,7 +217,7 @@ export const limit = (): ValueKind<MaxFailures> => ({
 
 export const runId = (): ValueKind<string> => ({
   placeholder: 'ID',
-  accepts: '1 to 64 letters, digits, ".", "_" or "-", the first a letter or digit',
+  accepts: '1 to 64 letters, digits, ".", "_" or "-", starting with a letter or digit',
   read: (value) => (isRunId(value) ? value : undefined),
 });
 

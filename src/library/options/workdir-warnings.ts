@@ -59,7 +59,8 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
   if (value === undefined) return [];
   const shown = shellLine([value]);
   return [
-    `the command gets ${shown} as plain text; to pass the path of that directory, write ${shown}/`,
+    `the value ${shown} is passed as plain text, so the command will not find that directory from its --workdir; ` +
+      `to pass the absolute path, write ${shown}/`,
   ];
 };
 

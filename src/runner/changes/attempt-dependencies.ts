@@ -152,8 +152,8 @@ export class DependencyRecorder {
       if ((first?.sha256 ?? sha256) === sha256 || this.reportedPrograms.has(name)) continue;
       this.reportedPrograms.add(name);
       this.context.warn?.(
-        `${name} changed during the run, so the results come from different versions; ` +
-          'afterwards, --rerun changed reruns the items that used an older one',
+        `${name} changed during the run, so results were computed from different versions of it; ` +
+          'after this run, use --rerun changed to rerun the items that used an older version',
       );
     }
     return others;

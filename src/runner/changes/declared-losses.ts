@@ -48,7 +48,7 @@ const LOSS_MESSAGES = {
   missing: 'is missing',
   edited: 'has changed',
   'other-version': 'was written for another version of the input',
-  overwritten: 'was written again since',
+  overwritten: 'was overwritten by a later attempt',
 };
 
 const lossAt = (path: string, problem: keyof typeof LOSS_MESSAGES): Loss => ({

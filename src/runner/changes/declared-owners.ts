@@ -128,7 +128,7 @@ export class DeclaredOwners {
         // No notice is needed if this item was the last to write the path. That is checked in
         // `attempted`, because an item that is being rerun is not in `owners`.
         if (last?.hasOutput === true && last.items.includes(item.item)) return { wasAttempted };
-        const notice = `${made} (--makes) is overwritten; it was created for ${creator}`;
+        const notice = `overwriting ${made} (declared with --makes), which was created for ${creator}`;
         return { wasAttempted, notice: printable(notice) };
       };
       for (const owner of others) {

@@ -41,7 +41,8 @@ export const checkNewerNeighbours = async (
   const [first] = newer;
   if (first === undefined) return null;
   return (
-    `not compared, but newer than the reused results: ${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
-    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with`
+    `reused results may be outdated, because these files are newer and are not compared between runs: ` +
+    `${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
+    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with to track its changes`
   );
 };

@@ -120,7 +120,8 @@ export const changedOutputText = (names: readonly string[]): string | null => {
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
-    `not compared, but changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +
-    'it looks like output, which a rerun overwrites; declare output with --makes, and pass input to --with'
+    `these paths changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +
+    'they look like output, so they are not compared to detect outdated results, and a rerun overwrites them; ' +
+    'declare output with --makes, and pass input to --with'
   );
 };

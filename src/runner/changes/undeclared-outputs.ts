@@ -132,7 +132,8 @@ export const checkRevertedInputs = async (
   const first = firstOf(names);
   return (
     first &&
-    `${first} reverted to earlier content and keeps that result, but its output outside {out} ` +
-      'comes from the later content; to remake it, declare it with --makes and pass --rerun changed'
+    `${first} was reverted to an earlier version, so the result for that version is reused, ` +
+      'but files written outside {out} still come from the newer version; ' +
+      'to regenerate them, declare them with --makes and pass --rerun changed'
   );
 };

@@ -254,7 +254,7 @@ export class CommitPath {
     const { corpus, ledger, awaitValidProof } = this.#context;
     const { item, token } = lease;
     const why = (decision: LedgerDecision): string | null =>
-      decision.ok ? null : 'it changed in the meantime';
+      decision.ok ? null : 'the state of the item changed while its result was being recorded';
     if (earlier === null) {
       const hasFailed = ledger.item(item)?.phase === 'failed';
       const decision = await ledger.accept(lease, {

@@ -34,8 +34,8 @@ type Open = (path: string) => CoverageEntry | string | null;
 /** Returns why `entry` cannot follow the entries already applied to `map`, or null if it is valid. */
 const validateEntry = (entry: CoverageEntry, map: CoverageMap, epoch: string): string | null => {
   const { number, before, program, features } = entry;
-  if (entry.epoch !== epoch) return `belongs to epoch ${entry.epoch}`;
-  if (number !== map.number + 1) return 'has a number that does not match its name';
+  if (entry.epoch !== epoch) return `belongs to a different job (epoch ${entry.epoch})`;
+  if (number !== map.number + 1) return 'has a sequence number that does not match its file name';
   if (startsSegment(number) && (before === undefined || !map.isCapturedBy(before)))
     return 'does not contain the combined coverage of the earlier entries';
   const isRepeated = program === map.program && features.some((feature) => map.has(feature));

@@ -277,7 +277,7 @@ export class CorpusWriter {
     const kept = await this.#context.corpus.keep({ path });
     if ('id' in kept && kept.id === content) return;
     const why = 'refused' in kept ? kept.refused : 'has changed';
-    throw new FlockstepError('E_STORE', `${path} ${why} after it was measured`);
+    throw new FlockstepError('E_STORE', `${path} ${why} after its coverage was measured`);
   }
 
   async #expose(inputs: readonly KeptInput[]): Promise<void> {

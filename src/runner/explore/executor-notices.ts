@@ -23,8 +23,8 @@ export class ExecutorNotices {
   noteMemoryLimit(): void {
     this.warnOnce(
       'memory',
-      'an executor exceeded --memory-limit and was killed, but its children are still used; ' +
-        '`flockstep results` lists each such input',
+      'an executor exceeded --memory-limit and was killed, but the inputs that it generated are still used; ' +
+        '`flockstep results` lists the inputs on which this happened',
     );
   }
 
@@ -34,7 +34,7 @@ export class ExecutorNotices {
     this.warnOnce(
       'crash',
       `the executor crashed on ${printable(name)} (${signal ?? `exit status ${exitStatus}`}), ` +
-        'but the coverage build does not, so this is not a finding; ' +
+        'but the coverage build did not, so this is not a finding; ' +
         'the children written before the crash are still used',
     );
   }
@@ -42,8 +42,8 @@ export class ExecutorNotices {
   noteUnmeasured(name: string): void {
     this.warnOnce(
       'unmeasured',
-      `the run had to stop before it had measured the children of ${printable(name)}, ` +
-        'so that input runs again; --shutdown-grace or a lower --timeout leaves more time to measure',
+      `the run had to stop before measuring the coverage of the children of ${printable(name)}, ` +
+        'so that input will run again; to leave more time for measuring, raise --shutdown-grace or lower --timeout',
     );
   }
 
@@ -51,7 +51,7 @@ export class ExecutorNotices {
   report(): void {
     if (this.crashes < 2) return;
     this.warn(
-      `the executor, but not the coverage build, crashed on ${this.crashes} inputs of this master; ` +
+      `on this master, the executor crashed on ${this.crashes} inputs that do not crash the coverage build; ` +
         '`flockstep results --columns input,exit,signal` shows them',
     );
   }

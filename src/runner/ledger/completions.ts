@@ -270,7 +270,7 @@ const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
 
 const damageError = (directory: Readable, { path, text }: InspectionFinding): FlockstepError => {
   const lost = isCompletionsFileName(baseName(path)) ? 'it' : 'its directory';
-  const remedy = `restore it from a backup, or move ${lost} away and lose the exit statuses and times recorded there`;
+  const remedy = `restore it from a backup, or move ${lost} away (losing the exit statuses and times recorded there)`;
   return new FlockstepError(
     'E_RECORD',
     `${directory.hostPath(path)}: ${withRemedy(text, remedy)}`,
@@ -358,7 +358,7 @@ export const saveCompletions = async (
   const existing = openRecord(written.bytes, ENDINGS);
   if (existing.ok && existing.value.endings.length >= endings.length) return true;
   const text = existing.ok
-    ? 'is missing some completion records of its ledger segment'
+    ? 'is incomplete: the exit statuses and times of some items are missing'
     : existing.reason;
   throw damageError(directory, { path, text });
 };

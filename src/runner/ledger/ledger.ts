@@ -539,7 +539,12 @@ export class Ledger {
 
   /** Rejects queued requests, and waits for writes in progress. */
   async stop(): Promise<void> {
-    this.abandon(new FlockstepError('E_INTERRUPTED', 'the ledger was stopped'));
+    this.abandon(
+      new FlockstepError(
+        'E_INTERRUPTED',
+        'cannot update the ledger because this master is shutting down',
+      ),
+    );
     await Promise.all(this.#logs.map((log) => log.settled()));
     await Promise.all(this.#logs.map((log) => log.compacted()));
   }

@@ -278,7 +278,7 @@ export class Changes {
     if (count > 0)
       ports.log.info(
         FOR_PEOPLE,
-        `kept: ${plural(count, 'result')} of inputs that changed or were dropped since the last run`,
+        `keeping ${plural(count, 'old result')} for inputs that changed or were dropped since the last run`,
       );
   }
 

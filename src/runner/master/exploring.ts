@@ -37,7 +37,10 @@ const newBugEvents =
 
 export const openMasterExploration: CommandCode['openExploration'] = (membership, job, parts) => {
   const { options, ports, incarnation, view, own } = membership;
-  if (ports.children === undefined) refuseUsage('exploration requires the `children` port');
+  if (ports.children === undefined)
+    refuseUsage(
+      'cannot explore: this master was created without `ports.children`, which reads generated inputs',
+    );
   const warn = (text: string): void => ports.log.warn({}, text);
   const common = { ...job.hooks, epoch: view.epoch, incarnation, clock: ports.clock, warn };
   const context = { ...common, ...parts, children: ports.children() };

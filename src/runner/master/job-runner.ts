@@ -259,7 +259,7 @@ export class JobRunner implements MemberWork {
     if (!outcome.clean && outcome.communicationErrors === 0)
       ports.log.warn(
         { ...outcome },
-        'a command, or the process that runs commands, did not exit in time',
+        'a command or the worker process did not exit in time during shutdown',
       );
     return outcome.clean;
   }

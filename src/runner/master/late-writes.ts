@@ -87,7 +87,7 @@ export class LateWrites {
     const names = fewNames([...this.suspects.values()].map(nameOf));
     this.ports.log.warn(
       DESPITE_QUIET,
-      `a write delayed by the outage may have changed the output of ${names}; ` +
+      `a write delayed by the file system outage may have changed the output of ${names}; ` +
         `rerun any of these items that another host has finished`,
     );
   }
@@ -104,7 +104,9 @@ export class LateWrites {
     if (state.grants !== suspect.token) return true;
     if (state.phase === 'leased' || state.phase === 'committing') return false;
     if (state.phase !== 'done') return true;
-    const text = `${nameOf(suspect)} runs again, because a write delayed by the outage may have changed its output`;
+    const text =
+      `${nameOf(suspect)} will run again, because a write delayed by the file system outage ` +
+      'may have changed its output';
     this.ports.log.warn(DESPITE_QUIET, text);
     await ledger.selector.repeat(suspect.input);
     return true;

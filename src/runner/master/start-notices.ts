@@ -34,11 +34,11 @@ export class StartNotices {
     // `submit` all use the command line that started the run.
     if (beginsRun || isReturning || options.join === undefined || options.submission !== undefined)
       return;
-    const noEffect = 'has no effect on the run that this master joins';
+    const noEffect = 'has no effect when joining a run in progress';
     if (options.retryFailed === true)
       ports.log.warn(
         {},
-        `--retry-failed ${noEffect}; \`flockstep add --retry-failed\` runs its failed items again`,
+        `--retry-failed ${noEffect}; to retry the failed items, use \`flockstep add --retry-failed\``,
       );
     if (options.rerun !== undefined && options.rerun !== revision.revisions.at(-1)?.rerun)
       ports.log.warn(
@@ -84,8 +84,8 @@ export class StartNotices {
     const longestMs = left.reduce((most, ms) => Math.max(most, ms));
     ports.log.warn(
       {},
-      `waiting up to ${duration(longestMs / 1000)} to try ${plural(left.length, 'item')} of an ` +
-        'earlier run again; a shorter --retry-delay shortens the wait',
+      `waiting up to ${duration(longestMs / 1000)} to retry ${plural(left.length, 'item')} from an ` +
+        'earlier run; to wait less, lower --retry-delay',
     );
   }
 }

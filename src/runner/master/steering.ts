@@ -43,7 +43,7 @@ const STALL_MS = 2_000;
 /** The root master caches the effects of this many requests, for CLI commands to query. */
 const EFFECTS_MAX = 256;
 
-const PAUSED = 'the job is paused: no command starts until `flockstep resume`';
+const PAUSED = 'the job is paused: no new commands will start until you run `flockstep resume`';
 const RESUMED = 'the job is resumed';
 
 type Followed = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;

@@ -87,7 +87,10 @@ export class Sweep {
     this.running = this.pass(now)
       .catch((error: unknown) => {
         if (isProgrammingError(error)) return this.context.fatal(error);
-        log.warn({ error: messageOf(error) }, 'cannot remove the files of departed masters yet');
+        log.warn(
+          { error: messageOf(error) },
+          'cannot clean up after masters that left the run; will retry',
+        );
       })
       .finally(() => (this.running = null));
   }
@@ -112,7 +115,7 @@ export class Sweep {
     await this.sweepStages(now);
     if (isRoot) await this.sweepTemporary(now);
     const removed = SWEEP_NAMES_MAX - this.removalsLeft;
-    if (removed > 0) log.info({ removed }, 'removed files of departed masters');
+    if (removed > 0) log.info({ removed }, 'cleaned up files from masters that left the run');
   }
 
   private async remove(removal: () => Promise<void>): Promise<void> {

@@ -32,7 +32,7 @@ export const repeatText = ({ purpose, options }: Advice, line: TypedLine): strin
   const omitted = [
     ...(isOtherCommand ? ['the batch options'] : []),
     ...(line.hasRerun ? ['--rerun'] : []),
-    ...(line.hasOnly === true ? ['its --only'] : []),
+    ...(line.hasOnly === true ? ['the original --only'] : []),
   ];
   return (
     `repeat the command${isOtherCommand ? ' as `flockstep run`' : ''} ` +
@@ -55,7 +55,7 @@ export const warningsOfRun = (
     // result.
     const stop =
       state === 'waiting' && line.isRunning
-        ? 'stop the job, delete the output of any that have failed, and '
+        ? 'stop the job, delete the output of any of these items that failed, and '
         : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')

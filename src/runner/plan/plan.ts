@@ -114,7 +114,7 @@ const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts)
     [...template.matchAll(/\{([^{}]*?)[/.]*\}/g)].some(([, word = '']) => words.includes(word));
   const template = words.length > 0 && revisions.at(-1)?.declared?.makes.find(usesWord);
   return template
-    ? [...reasons, { kind: 'other-paths', text: `${template} is now a different path` }]
+    ? [...reasons, { kind: 'other-paths', text: `${template} now expands to a different path` }]
     : [...reasons];
 };
 

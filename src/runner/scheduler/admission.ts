@@ -120,7 +120,7 @@ export class ResourceAdmission implements ClaimLimits {
     // so that not every master prints the same warning.
     if (!this.hasWarned && this.exceeds(item, this.capacities) && ledger.owners.ownsItem(key)) {
       this.hasWarned = true;
-      warn?.(`${item.name} ${this.whyTooLarge(item)}; it fails unless a larger host joins`);
+      warn?.(`${item.name} ${this.whyTooLarge(item)}; it will fail unless a larger host joins`);
     }
     return false;
   }
@@ -218,7 +218,7 @@ export class ResourceAdmission implements ClaimLimits {
     }
     if (waiting < pending) return true;
     warn?.(
-      `stopping: the hosts with enough resources for the last ${plural(waiting, 'item')} have left`,
+      `stopping: all hosts with enough resources for the remaining ${plural(waiting, 'item')} have left the run`,
     );
     stop();
     return false;

@@ -203,7 +203,7 @@ export class AttemptOutcome {
     if (this.lostStages.has(lease.item) || ledger.wasRevoked(lease))
       return this.fail(lease, STAGE_LOST, { final: false, result, files: [] });
     this.lostStages.add(lease.item);
-    warn?.(`${lease.name ?? lease.item} runs again: ${STAGE_LOST}`);
+    warn?.(`${lease.name ?? lease.item} will run again: ${STAGE_LOST}`);
     return this.releaseAttempt(lease, result);
   }
 
@@ -227,7 +227,7 @@ export class AttemptOutcome {
     if (full !== '') return this.stopForSpace(lease, result, `failed (${reason}) and ${full}`);
     const line = this.parts.needsOut ? await fullDiskLineOf(result, this.context.corpus) : null;
     if (line === null) return;
-    const advice = 'if freeing space does not help this item, `flockstep cancel` it';
+    const advice = 'if this item still fails after you free space, skip it with `flockstep cancel`';
     return this.stopForSpace(lease, result, `failed (${reason}): ${line}; ${advice}`);
   }
 
@@ -279,12 +279,12 @@ export class AttemptOutcome {
   private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
-      ? 'the input counts as done (--max-interruptions)'
-      : 'the input runs again; allow more time, or a --timeout that fits into a run';
+      ? 'the input counts as done because it reached --max-interruptions'
+      : 'the input will run again; give the run more time, or set a --timeout below its time limit';
     this.warnOnce(
       'overrun',
-      `the execution of ${printable(lease.name ?? lease.item)} was too long for this run: ` +
-        `its children are still used, and ${next}`,
+      `the run reached its time limit before the executor finished ${printable(lease.name ?? lease.item)}: ` +
+        `the children generated so far are still used, and ${next}`,
     );
     if (!isLast) return this.releaseAttempt(lease, result, 'overrun');
     const { isStopped: _isStopped, interruptedBy: _interruptedBy, ...ended } = result;

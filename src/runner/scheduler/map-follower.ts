@@ -196,7 +196,7 @@ export class MapFollower {
       throw new FlockstepError(
         'E_RECORD',
         `${call.item.name}: its result is missing or damaged in the output directory, ` +
-          'although the call has run again; all members need the same output directory',
+          'even after rerunning the call; check that all members use the same output directory',
       );
     call.wasRepeated = true;
     await repeat(call.item);

@@ -27,7 +27,7 @@ export const createPipeWarner = (
     hasWarned = true;
     warn?.(
       `${name ?? item} is done, but wrote to standard error (${lastOutputLine(result)}); ` +
-        'a pipe hides the failure of all but its last program, unless you write bash -o pipefail -c',
+        'a pipe hides the failure of all but its last program; to detect such failures, use bash -o pipefail -c',
     );
   };
 };

@@ -54,7 +54,7 @@ export const decideRetry = (
       return { limit: attempts + 1, delayMs, exhausted: { ...exhausted, [cause]: next } };
     // The list has no further value. Give up, but only if the command exceeded its own limit. If
     // the kernel killed it instead, another command may have used up the memory, so the normal
-    // retry rules apply.
+    // retry rules apply. They also apply if the user gave one limit instead of a list.
     const isOwnLimit = cause === 'timeout' || result?.exceededMemory === true;
     if (length > 1 && isOwnLimit) return NO_RETRY;
   }

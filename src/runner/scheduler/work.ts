@@ -402,7 +402,8 @@ export class Scheduler {
     if (this.hasWarnedOfHold || delayed === 0 || delayed === pending) return;
     this.hasWarnedOfHold = true;
     context.warn?.(
-      '--max-failures may stop the job after these consecutive failures: new items wait until the retries finish',
+      'not starting new items until the pending retries finish, ' +
+        'because the recent consecutive failures may reach --max-failures and stop the job',
     );
   }
 

@@ -35,7 +35,7 @@ export const storeAddition = async (
 ): Promise<string> => {
   const tooMany = new FlockstepError(
     'E_USAGE',
-    `${items.length} inputs are too many to add at once`,
+    `too many inputs to add at once (${items.length}); add them in smaller batches`,
   );
   if (items.reduce((sum, item) => sum + JSON.stringify(item).length, 0) > BOUND.maxBytes)
     throw tooMany;
@@ -88,7 +88,7 @@ export const readAddedList = async (
   const path = layout.addition(epoch, digest);
   const record = await readRecord(ports, path, ADDITION, BOUND);
   if (record.digest !== digest || record.epoch !== epoch)
-    throw damagedRecord(ports.directory, path, 'its content does not match its name');
+    throw damagedRecord(ports.directory, path, 'its checksum or job ID does not match its path');
   if (!fitsLedger(record))
     throw damagedRecord(ports.directory, path, `malformed: ${TRANSACTION.why()}`);
   return { items: record.items as unknown as NewItem[], kept: record.kept };

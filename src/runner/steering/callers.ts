@@ -28,7 +28,7 @@ export const resolveClusterKey = (
   if (clusterKey === undefined || clusterKey === keyFingerprint(given)) return given;
   const why =
     given === null ? 'pass it with --cluster-key' : '--cluster-key specifies a different one';
-  refuseUsage(`the masters of this job have a cluster key: ${why}`);
+  refuseUsage(`this job requires the cluster key that its masters use: ${why}`);
 };
 
 /**

@@ -42,7 +42,9 @@ const RETRY_MS = 250;
  * even if a master was seen alive earlier in the wait.
  */
 const NO_LIVE_MASTER = { isLive: false };
-const RETIRED = { trouble: 'the job was retired in the meantime' };
+const RETIRED = {
+  trouble: 'the job was retired by `flockstep gc` before the request was confirmed',
+};
 
 export interface ConfirmOptions {
   readonly key: ClusterKey;

@@ -94,7 +94,10 @@ export class RequestFollower {
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       this.damagedAt = position;
-      ports.log.warn({ error: error.message }, 'the job accepts no more requests');
+      ports.log.warn(
+        { error: error.message },
+        'the job cannot accept more requests: a stored request is damaged',
+      );
       await this.readUntil(ports, position - 1);
     }
   }

@@ -55,7 +55,11 @@ export const readRequest = async (ports: LogPorts, position: number): Promise<St
   const path = layout.request(position);
   const record = await readRecord(ports, path, STORED_REQUEST, BOUND);
   if (record.position === position) return record;
-  throw damagedRecord(ports.directory, path, `it records position ${record.position}`);
+  throw damagedRecord(
+    ports.directory,
+    path,
+    `its sequence number (${record.position}) does not match its file name`,
+  );
 };
 
 /**

@@ -89,7 +89,7 @@ export const lyingFileSystemMissing = (): string | false => {
   if (!existsSync('/dev/fuse')) return 'FUSE is not available (/dev/fuse)';
   if (process.geteuid?.() !== 0 && spawnSync('fusermount3', ['--version']).status !== 0)
     return 'FUSE mounts require root or fusermount3 (Debian package fuse3)';
-  if (!hasCompiler()) return 'the lying file system needs a C compiler named cc (or CC)';
+  if (!hasCompiler()) return 'the lying file system needs a C compiler: install cc or set CC';
   if (flagsOfFuse() === null)
     return 'the compiler cannot find libfuse (Debian packages libfuse3-dev, pkg-config)';
   return false;

@@ -37,7 +37,7 @@ export const shimMissing = (): string | false =>
     ? 'the fault shim needs Linux'
     : hasCompiler()
       ? false
-      : 'the fault shim needs a C compiler named cc (or CC)';
+      : 'the fault shim needs a C compiler: install cc or set CC';
 
 const linesOf = (path: string): string[] => {
   try {

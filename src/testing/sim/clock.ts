@@ -30,7 +30,8 @@ export class SimulatedClock implements Clock {
   private readonly owner: Owner;
 
   constructor(scheduler: Scheduler, owner: Owner, skew: ClockSkew = NO_SKEW) {
-    if (!(skew.rate > 0)) throw new RangeError('a clock must run forward');
+    if (!(skew.rate > 0))
+      throw new RangeError('the rate of a simulated clock must be greater than 0');
     this.scheduler = scheduler;
     this.owner = owner;
     this.skew = skew;

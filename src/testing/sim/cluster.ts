@@ -216,7 +216,8 @@ export class SimulatedWorld {
 
   createMaster(plan: MasterPlan): SimulatedMaster {
     const client = this.clients[plan.client];
-    if (client === undefined) throw new RangeError(`there is no client ${plan.client}`);
+    if (client === undefined)
+      throw new RangeError(`simulated client ${plan.client} does not exist`);
     const name = plan.name ?? `master-${this.masters.length}`;
     const random = this.random.fork(`process ${this.masters.length} ${name}`);
     const { scheduler, files, faults } = this;
@@ -390,7 +391,10 @@ export class SimulatedWorld {
     const prefix = `/simulated/client-${context.client}/`;
     const inside = (hostPath: string): string => {
       if (hostPath.startsWith(prefix)) return hostPath.slice(prefix.length);
-      throw new FlockstepError('E_INVARIANT', `${hostPath} is not a path of ${context.name}`);
+      throw new FlockstepError(
+        'E_INVARIANT',
+        `${hostPath} is outside the simulated mount of ${context.name}`,
+      );
     };
     return {
       read: (hostPath) => {

@@ -163,7 +163,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     content: { readonly path: string } | { readonly bytes: Uint8Array },
   ): Promise<{ id: string; bytes: number } | { refused: string }> {
     await this.context.pass('keep a content');
-    if (!('bytes' in content)) return { refused: 'has no path in a simulated world' };
+    if (!('bytes' in content))
+      return { refused: 'cannot be read by path in a simulation; pass its bytes instead' };
     const { bytes } = content;
     if (bytes.length > this.budgets.itemBytesMax) return { refused: `has ${bytes.length} bytes` };
     const id = contentDigest(bytes);

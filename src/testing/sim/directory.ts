@@ -74,7 +74,10 @@ export class SimulatedDirectory implements SharedDirectory {
   private readonly full = memoize((path) => {
     const parts = splitPath(path);
     if (path.startsWith('/') || parts.some((part) => part === '.' || part === '..'))
-      throw new FlockstepError('E_INVARIANT', `${path} is not a path below the shared directory`);
+      throw new FlockstepError(
+        'E_INVARIANT',
+        `${path} must be a relative path inside the shared directory`,
+      );
     return joinSimulatedPath(this.root, ...parts);
   });
   private temporaryCount = 0;

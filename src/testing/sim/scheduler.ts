@@ -230,7 +230,9 @@ export class Scheduler {
   private fire(event: Event): void {
     this.eventsOfInstant = event.dueMs > this.time ? 0 : this.eventsOfInstant + 1;
     if (this.eventsOfInstant > STUCK_EVENTS_MAX)
-      throw this.stuck(`${STUCK_EVENTS_MAX} events in one instant, the last one ${event.label}`);
+      throw this.stuck(
+        `${STUCK_EVENTS_MAX} events ran without time advancing (last event: ${event.label})`,
+      );
     this.time = Math.max(this.time, event.dueMs);
     this.readsOfEvent = 0;
     this.eventCount += 1;
@@ -260,7 +262,7 @@ export class Scheduler {
       'E_INVARIANT',
       `deadlock at ${this.time} ms of virtual time: nothing is runnable and no timer is set` +
         `${dead.length > 0 ? `; killed: ${dead.join(', ')}` : ''}` +
-        `${real.length > 0 ? `; real resources, invisible to the simulation: ${real.join(', ')}` : ''}`,
+        `${real.length > 0 ? `; real timers or I/O that the simulation cannot wait for: ${real.join(', ')}` : ''}`,
     );
   }
 }

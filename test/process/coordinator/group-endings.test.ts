@@ -165,7 +165,7 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     const run = (...words: string[]) => startCli(context, [...words, join(root, 'out')]).ended;
     const waited = await run('wait');
     assert.equal(waited.status, 75);
-    assert.match(waited.stderr, /their programs had not finished/);
+    assert.match(waited.stderr, /stopped before their programs finished/);
     assert.equal((await run('gc', '--yes')).status, 0);
     assert.match((await run('status')).stdout, /interrupted/);
   });

@@ -71,7 +71,8 @@ describe('hung groups', { skip: missingCloudpickle, concurrency: 3 }, () => {
     signal(members, 'SIGKILL');
     await whyBecomes(
       'interrupted-group',
-      'The group was interrupted: no member is alive, and ranks 0, 1 and 2 (HOST) had not finished. At the end, ' +
+      'The group was interrupted: no member is alive, and ranks 0, 1 and 2 (HOST) had not finished. ' +
+        'When the group stopped, ' +
         'ranks 0 and 2 were waiting in barrier; rank 1 was waiting for a message from rank 0.',
     );
     const ended = await run('status');

@@ -73,7 +73,10 @@ test('qualify on two clients exits with 0 on both, reports the same transcript a
       [true, 2, '12', 'cross-client-files-v1', rank],
     );
     assert.equal(record.syntheticTopology, true, 'an injected identity is no evidence');
-    assert.match(ends[rank]?.stderr ?? '', /simulated hosts: not a proof/);
+    assert.match(
+      ends[rank]?.stderr ?? '',
+      /simulated hosts: locking between real hosts was not tested/,
+    );
     assert.equal(record.transcript, records[0]?.transcript);
     assert.equal(record.generations.length, 13);
     assert.ok(record.generations.every(({ verified }) => verified));

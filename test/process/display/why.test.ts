@@ -68,7 +68,7 @@ describe('why', { concurrency: 3 }, () => {
       dead.text,
       new RegExp(`\\(pid ${pidOf(victim)}\\) is dead: there is no such process`),
     );
-    assert.match(dead.text, /has 1 item; others get it in about \d/);
+    assert.match(dead.text, /has 1 item, which other masters will take over in about \d/);
 
     root.child.kill('SIGKILL');
     await Promise.all([root.ended, victim.ended]);

@@ -223,7 +223,7 @@ test('ssh/start.sh drains the masters on all hosts on SIGTERM, and rerunning it 
   assert.ok(site.executions() < ITEMS);
   const second = await onHosts(context, site).ended;
   assert.equal(second.status, 0, second.stderr);
-  assert.match(second.stderr, /2 masters met/);
+  assert.match(second.stderr, /2 masters connected/);
   assert.equal(site.executions(), ITEMS);
   assert.equal(publishedResults(join(site.root, 'out')).length, ITEMS);
   assert.deepEqual(

@@ -68,7 +68,10 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     const script = `fs.open('input/fifo', 'r', () => {}); await guard.exitWith(70)`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
-    assert.match(stderr, /open on .*input.fifo has not returned; .* instead of 70/);
+    assert.match(
+      stderr,
+      /open on .*input.fifo has not returned; .* instead of exiting with status 70/,
+    );
   });
 
   it('a hung read of an input kills a master only if it blocks the event loop', async (t) => {
@@ -112,7 +115,7 @@ describe('a hung call', { concurrency: true, timeout: 120_000 }, () => {
     const script = `guard.guardExit(3000); for (;;) fs.statSync('job')`;
     const { end, stderr } = await start(t, directories(t), script).ended;
     assert.equal(end, 'SIGKILL');
-    assert.match(stderr, /the program of this agent exited 3 s ago/);
+    assert.match(stderr, /the program that started this agent exited 3 s ago/);
   });
 });
 

@@ -221,7 +221,7 @@ describe('registers', () => {
     const rings = file.facts.filter((one) => one.name === 'rings').map(({ text }) => text);
     assert.equal(rings.length, 3);
     assert.match(rings[0] ?? '', /^rank-0: call 0{31}1\.3\.7: rank-1 asks rank-0 for renew, vote/);
-    assert.match(rings[1] ?? '', /^rank-2: reply .*, in a file$/);
+    assert.match(rings[1] ?? '', /^rank-2: reply .*, stored in a separate file$/);
     assert.match(rings[2] ?? '', /malformed/);
   });
 
@@ -310,8 +310,8 @@ describe('files that inspect cannot interpret', () => {
     assert.deepEqual(
       files.map(({ exitCode, bytes, headline }) => [exitCode, bytes, headline]),
       [
-        [69, 200_000_000, 'is not a record: too large (200000000 bytes, at most 16777216)'],
-        [1, 200_000_000, 'job: too large (200000000 bytes, at most 1048576)'],
+        [69, 200_000_000, 'is not a record: too large (200000000 bytes; the limit is 16777216)'],
+        [1, 200_000_000, 'job: too large (200000000 bytes; the limit is 1048576)'],
       ],
     );
     const beginning = Buffer.from('{"schema":"flockstep-log-v1",');

@@ -34,10 +34,13 @@ test('submit warns about a batch job left from a deleted output directory, and t
   await call(lineOf(''), 0, { WORD: 'old' });
   run('cp flockstep-out/.flockstep/submissions/1/script.sh old; rm -r flockstep-out');
   const { stderr } = await call(lineOf('', 'b'));
-  assert.match(stderr, /warning: the queue still has 1 batch job of an earlier submit .*\(2\)/);
+  assert.match(
+    stderr,
+    /warning: the queue still has 1 batch job from an earlier submission .*\(2\)/,
+  );
   assert.match(
     run('SLURM_JOB_ID=2 bash old 1-1').stderr,
-    /is missing from the output directory; exiting/,
+    /no record that this batch job was submitted; exiting/,
   );
   assert.deepEqual(lines('ran'), []);
   run('begin 3');
@@ -102,7 +105,7 @@ test('wait exits with 75 while added items have no node, and resume requests one
   await call(lineOf(''));
   run('begin 1');
   run(`${withRequestFault('dies-after-link')} flockstep add ::: b; [ $? = 137 ]`);
-  assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` requests new nodes/);
+  assert.match((await call('flockstep wait', 75)).stderr, /`flockstep resume` to request new/);
   wrap(fixture, 'sbatch', '[ ! -e full ] || { echo "sbatch: error: full" >&2; exit 1; }');
   run('touch full');
   assert.match((await call('flockstep resume', 1)).stdout, /not all nodes could be requested/);
@@ -137,7 +140,10 @@ test('pause releases all nodes without using up --max-replacements, and resume r
   // `begin` removes the running batch job from the fake queue.
   run(`begin 1 & until [ -s ran ]; do sleep 0.05; done; wait $!`);
   assert.deepEqual([queued(fixture), lines('submitted').length], [[], 2]);
-  assert.match((await call('flockstep status')).stdout, /`flockstep resume` asks for them again/);
+  assert.match(
+    (await call('flockstep status')).stdout,
+    /`flockstep resume` to submit new batch jobs/,
+  );
   assert.doesNotMatch(
     run('flockstep why; :').stdout,
     /the same\s(line|command)|Repeat\sthe\ssubmit/,
@@ -162,7 +168,10 @@ test('resubmitting with new options replaces pending batch jobs, and a lower --n
   await call(lineOf('--nodes 3 --partition down'));
   run(`sed -i '/^3|/s/PENDING/RUNNING/' queue`);
   const { stderr } = await call(lineOf('--nodes 3 --partition up --time 2h'));
-  assert.match(stderr, /running batch jobs get the new options when they are replaced/);
+  assert.match(
+    stderr,
+    /the new options apply only to future batch jobs, not to those already running/,
+  );
   assert.deepEqual(queued(fixture), ['3', '5', '6']);
   for (const words of lines('arguments').slice(3)) assert.match(words, /--time=120 --partition=up/);
   await call(lineOf('--nodes 1 --partition up --time 2h'));
@@ -227,7 +236,7 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
   );
   await call(lineOf('--nodes 2'));
   const { stderr } = await call(lineOf('--nodes 2 --partition typo'), 69);
-  assert.match(stderr, /invalid partition; the batch jobs keep their options/);
+  assert.match(stderr, /invalid partition; the batch options were not changed/);
   assert.deepEqual(queued(fixture), ['1', '2']);
   await call('flockstep pause');
   await call('flockstep resume');
@@ -286,7 +295,7 @@ test('submitting a different command line for an unstarted job warns that earlie
   await call('flockstep add ::: x');
   await call('flockstep stop');
   const { stderr } = await call(lineOf('', 'b'));
-  assert.match(stderr, /earlier additions and cancellations no longer apply/);
+  assert.match(stderr, /earlier `add` and `cancel` requests no longer apply/);
 });
 
 test('a paused job rejects a submit with a different command, and resume requests no nodes after a rename', async (context) => {

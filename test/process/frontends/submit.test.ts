@@ -344,7 +344,7 @@ test('submit keeps old results visible while a rerun is queued, and requests one
   assert.equal(states(), '-\nup-to-date\n');
   assert.match(
     run(`flockstep submit ${line}`).stderr,
-    /requesting one node to end the interrupted rerun/,
+    /requesting one node to clean up after the interrupted rerun/,
   );
   run('begin-listed 2; ! flockstep wait');
   assert.equal(run('flockstep results --all --columns status').stdout, 'failed\ndone\n');

@@ -441,7 +441,8 @@ test('minimising retries a nondeterministic crash and reports that it varies bet
   assert.equal((await outcomeOf('exit-3')).outcome, 'complete');
   assert.deepEqual(await outcomeOf('SIGSEGV'), {
     outcome: 'impossible',
-    reason: 'its crash varies between runs, which showed SIGKILL, exit-3; try again',
+    reason:
+      'the crash varies between runs of the same input (observed: SIGKILL, exit-3); try again',
   });
 });
 

@@ -69,8 +69,8 @@ test("--input skips hidden files and other jobs' output directories, and reports
     const ended = await inProcess(run, { cwd: fixture.input });
     assert.equal(ended.status, 0, ended.stderr);
     assert.equal(reportIn(ended).items, 2, output);
-    assert.equal(ended.stderr.match(/hidden files and directories left out: 1\n/g)?.length, 1);
-    const places = ended.stderr.match(/directories of other jobs left out: 1 \(first\)\n/g);
+    assert.equal(ended.stderr.match(/hidden files and directories skipped: 1\n/g)?.length, 1);
+    const places = ended.stderr.match(/directories of other jobs skipped: 1 \(first\)\n/g);
     assert.equal(places?.length ?? 0, output === 'first' ? 0 : 1, ended.stderr);
   }
   assert.deepEqual(readdirSync(fixture.input).length, 5);
@@ -106,7 +106,7 @@ test('a run that is waiting on an input FIFO without a writer still stops on SIG
     '{}',
   ];
   const run = flockstep(t, words);
-  await waitUntil(() => run.words().includes('1 master met'), 'the master');
+  await waitUntil(() => run.words().includes('1 master connected'), 'the master');
   await new Promise((wake) => setTimeout(wake, 1_000));
   assert.equal(run.child.exitCode, null, run.words());
   run.child.kill('SIGTERM');

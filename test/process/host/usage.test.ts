@@ -70,6 +70,9 @@ test('results warns about items whose last line looks like JSON but cannot be pa
     inProcess(['results', 'out', '--csv', '--columns', columns], { cwd });
   const { stdout, stderr } = await listed('1,n,loss');
   assert.match(stdout, /^nan,1,-nan\r?$/m);
-  assert.match(stderr, /no fields for 2 items, such as dict: the last line is not valid JSON/);
+  assert.match(
+    stderr,
+    /cannot read JSON fields for 2 items, such as dict: the last line is not valid JSON/,
+  );
   assert.equal((await listed('1,status')).stderr, '');
 });

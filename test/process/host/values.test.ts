@@ -52,7 +52,11 @@ test('table cells are passed as arguments and variables without shell expansion'
   assert.equal(first.status, 0, first.stderr);
   assert.deepEqual(printedIn(output), ['1,5 before $(touch bad)|-a=1,5 $(touch bad) 1\n']);
   assert.ok(!existsSync(join(path, 'bad')));
-  assert.equal(first.stderr.match(/no variables are set for taken/g)?.length, 1, first.stderr);
+  assert.equal(
+    first.stderr.match(/not exported as environment variables: taken/g)?.length,
+    1,
+    first.stderr,
+  );
   file('t.csv', 'alpha;taken;file\r\n2;008;x\r\n1,5;007;"$(touch bad)"\r\n');
   const again = await run(words);
   assert.deepEqual([again.status, reportIn(again).attempts], [0, 1], again.stderr);

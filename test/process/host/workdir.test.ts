@@ -65,7 +65,7 @@ test('run warns about relative paths that resolve differently under --workdir an
     'cases',
   );
   assert.match(stderr, /looks for \.\/legacy in its --workdir.*--with NAME=\.\/legacy/);
-  assert.match(stderr, /to pass the path of that directory, write cases\//);
+  assert.match(stderr, /to pass the absolute path, write cases\//);
   assert.match(stderr, /write --makes '\{out\}\/OUTPUT'/);
   const right = await run(
     '--workdir {out} --makes {out}/OUTPUT --with NAME=./legacy -- sh -c',

@@ -151,7 +151,7 @@ test('the log reader reports damaged lines, ignores a torn last line and returns
   assert.equal(damaged[0], '4 incomplete or invalid JSON');
   assert.match(damaged[1] ?? '', /^5 malformed/);
   assert.equal(damaged[2], '6 empty');
-  assert.equal(damaged[3], '7 longer than any record');
+  assert.equal(damaged[3], '7 too long to be a log record');
   assert.equal(output(entries, 'stdout').toString(), 'two\n');
   assert.equal(entries.at(-1)?.kind, 'end');
 });

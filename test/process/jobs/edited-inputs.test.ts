@@ -67,7 +67,7 @@ test("editing a table row outdates only that row's result", async (context) => {
   shell.write('sheet', 'value,sample\n1,ann\n3,bob\n');
   assert.deepEqual(await outdatedIn(shell, 'a'), ['bob 2']);
   const { stderr } = await shell.expect(0, ...line);
-  assert.match(stderr, /kept: 1 result .*all 2 items done; 1 ran this time/s);
+  assert.match(stderr, /keeping 1 old result .*all 2 items done; 1 ran this time/s);
   assert.deepEqual(await outdatedIn(shell, 'a'), []);
   assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /kept|this time/);
 });

@@ -108,7 +108,7 @@ test('an export with --current removes nothing if the last run rejected an input
   await shell.expect(1, ...run);
   const { stderr } = await shell.expect(0, 'results o --current --export e');
   assert.deepEqual(shell.lines('e/b/stdout'), ['b']);
-  assert.match(stderr, /refused some inputs, so this export removes nothing/);
+  assert.match(stderr, /refused some inputs, so no previously exported files will be removed/);
   shell.remove('in/b');
   await shell.expect(0, ...run);
   await shell.expect(0, 'results o --current --export e');

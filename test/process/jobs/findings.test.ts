@@ -56,7 +56,7 @@ test('findings works on an exploration that has no coverage or sanitizer build',
         new RegExp(`^kind,.*,signature,bug,report\r\n[^]*,${bugs[0]?.id},\r\n`),
       );
       const { stderr } = await job.call(2, 'findings out --minimize');
-      assert.match(stderr, /^flockstep: --minimize: the job does not record a build.*\n$/);
+      assert.match(stderr, /^flockstep: --minimize: the job has no coverage build.*\n$/);
     },
   );
 
@@ -351,7 +351,7 @@ test(
           /^\w+ +not minimised: .*no longer crashes.*\n$/,
         );
         job.compile('target', ASAN, job.source.replace("== 'A'", "== 'B'"));
-        const other = `now shows SIGABRT in check \\(five-bugs.c:${lineOf('A', job.source)}\\)`;
+        const other = `now causes a different crash: SIGABRT in check \\(five-bugs.c:${lineOf('A', job.source)}\\)`;
         assert.match((await job.call(1, line)).stdout, new RegExp(other));
         rmSync(job.path('target'));
         assert.match((await job.call(69, line)).stderr, /^flockstep: .*target does not exist.*\n$/);

@@ -108,7 +108,7 @@ test('a failure two steps upstream blocks only its own group until the fix has p
   );
   assert.match(
     (await shell.expect(75, 'wait c')).stderr,
-    /more may come.*b has not read the latest run of a/s,
+    /more items may be added.*b has not read the latest run of a/s,
   );
 
   // Start both steps together, but delay the upstream one.
@@ -139,7 +139,7 @@ test('if an upstream result is lost, --gather suggests --rerun changed and its e
   assert.doesNotMatch(refused.stderr, /--retry-failed/);
   const { stderr } = await shell.expect(0, 'results b --current --export final');
   assert.deepEqual(shell.lines('final/all/stdout'), ['ann', 'bob']);
-  assert.match(stderr, /this export removes nothing/);
+  assert.match(stderr, /no previously exported files will be removed/);
 });
 
 test('a rejected input counts as failed in every downstream step and in wait until it is removed @gate', async (context) => {

@@ -110,7 +110,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     'a view that follows another one',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
-    /views\/2\.json follows a view with digest e{64}/,
+    /views\/2\.json expects the previous view to have digest e{64}/,
   ],
   [
     'an incarnation that lives twice',
@@ -179,7 +179,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
     'a result of another epoch',
     (job) => rewrite(firstResult(job), (record) => ({ ...record, epoch: 'e'.repeat(64) })),
-    /is a result of epoch e{64}/,
+    /is a result of a different job \(epoch e{64}/,
   ],
   [
     'a result that nobody decided on',
@@ -190,7 +190,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
       copyFileSync(firstResult(job), path);
       rewrite(path, (record) => ({ ...record, item }));
     },
-    /is published, but its item is not in the ledger/,
+    /is a stored result, but its item is not in the ledger/,
   ],
   [
     'a result under the name of another item',

@@ -97,7 +97,7 @@ class Locks(unittest.TestCase):
             with self.master.lock("tasks"):
                 with self.assertRaisesRegex(FlockstepError, "to_thread"):
                     await task
-                with self.assertRaisesRegex(FlockstepError, "its own block"):
+                with self.assertRaisesRegex(FlockstepError, "not reentrant"):
                     await asyncio.to_thread(self.take, "tasks", 60)
 
         asyncio.run(main())

@@ -168,7 +168,7 @@ def beside_release():
             if m.rank == 1:
                 m.send(0, 0, unfit)
             else:
-                assert "too old; upgrade it to 0.2" in text_of_failure(m.receive)
+                assert "too old to read it; upgrade it to 0.2" in text_of_failure(m.receive)
         m.barrier()
 
 

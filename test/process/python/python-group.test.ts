@@ -149,7 +149,7 @@ describe('members in Python', SUITE, () => {
     assert.equal(programs(), 3);
     await said('gc', '--yes', '--replaced');
     assert.equal(programs(), 1);
-    assert.match(await said('status'), /the last state, of round 1,/);
+    assert.match(await said('status'), /the final state \(round 1\)/);
     const why = await said('why');
     assert.match(why, /^The job is finished\. Its last computation ran for 1 round\./);
     assert.doesNotMatch(why, /0 done/);

@@ -170,7 +170,10 @@ test('an item owns its --makes path across runs, unless an edited table row take
     return shell.expect(0, rows + more, 'echo {rate} >fits/{sample}');
   };
   await fit(1);
-  assert.match((await fit(2)).stderr, /fits\/ann \(--makes\) is overwritten; it was created for /);
+  assert.match(
+    (await fit(2)).stderr,
+    /overwriting fits\/ann \(.*--makes\), which was created for /,
+  );
   await fit(3, ' --name {sample}');
   assert.match((await fit(4, ' --name {sample}')).stderr, /created for different values of ann/);
   assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwritten/);
@@ -238,7 +241,7 @@ test("a run warns when a changed --makes path overwrites another row's output", 
   };
   await fit(1, 'x/{sample}');
   await fit(2, 'y/{sample}');
-  assert.match((await fit(2, 'x/{sample}')).stderr, /x\/ann \(--makes\) is overwritten/);
+  assert.match((await fit(2, 'x/{sample}')).stderr, /overwriting x\/ann \(declared with --makes\)/);
 });
 
 test('edits are detected in an output that was declared with --makes after it was written', async (context) => {
@@ -271,7 +274,7 @@ test('a run warns about missing or stale undeclared outputs, and adding --makes 
   shell.write('in/restored', 'first');
   shell.remove('made/deleted');
   const { stderr } = await shell.expect(0, line, script);
-  assert.match(stderr, /restored reverted to earlier content.*--makes/);
+  assert.match(stderr, /restored was reverted to an earlier version.*--makes/);
   assert.match(stderr, /made\/deleted.* is missing.*--makes/);
   assert.deepEqual(await ranBy(shell, `${line} --makes made/{/}`, script), ['deleted', 'restored']);
   assert.equal(treeOf(shell, 'made')['restored'], 'first');

@@ -483,7 +483,7 @@ test('a program that rewrites its input changes neither a seed nor a stored file
   await job.call(0, 'verify out --contents');
   for (const path of [stored, job.path(`out/corpus/${b}`)]) rmSync(path);
   const lost = await job.call(1, 'verify out --contents');
-  assert.match(lost.stdout, /is missing; no run recreates it/);
+  assert.match(lost.stdout, /is missing; rerunning will not recreate this file/);
   assert.doesNotMatch(lost.stderr, /--rerun/);
 });
 
@@ -559,7 +559,7 @@ test('the tasks of a launcher explore as the masters of one run', async (t) => {
     ends.map(({ status }) => status),
     [0, 0],
   );
-  assert.match(ends[0]?.stderr ?? '', /2 masters met[^]*all 3 items done/);
+  assert.match(ends[0]?.stderr ?? '', /2 masters connected[^]*all 3 items done/);
   assert.deepEqual(job.executions().toSorted(), ['a', 'b', 'seed']);
 });
 

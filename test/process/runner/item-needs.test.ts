@@ -101,7 +101,7 @@ test('P-168: when the only large host leaves, large items stay unfinished and th
   allow();
   const report = reportIn(ended);
   assert.deepEqual([report.exitCode, report.failed, report.remaining], [75, 0, 2]);
-  assert.match(ended.stderr, /hosts with enough resources for the last 2 items have left/);
+  assert.match(ended.stderr, /hosts with enough resources for the remaining 2 items have left/);
 });
 
 test('each command gets exclusive use of the number of GPUs that its row requests', async (t) => {

@@ -95,7 +95,7 @@ while sys.argv[1] == 'long' and not os.path.exists('go'): time.sleep(0.05)`;
   const { status, stderr } = await run.ended;
   assert.equal(status, 0, stderr);
   const named = stderr.match(
-    /\w+(?= used \d+ MiB of memory, more than its 50 MiB \(--memory-per-item\))/g,
+    /\w+(?= used \d+ MiB of memory, more than its reserved 50 MiB \(--memory-per-item\))/g,
   );
   assert.deepEqual(named?.toSorted(), ['long', 'quick']);
 });
@@ -116,7 +116,7 @@ test('a table cell can list per-attempt timeouts, and results shows the failure 
 test('status and why explain a pending --retry-delay, and SIGTERM interrupts the delay', async (t) => {
   const { cwd, start, call, printed } = jobOf(t);
   const run = start('run --retry-delay 1h -- sh -c', 'echo $0 >>starts; exit 3', ':::', 'a');
-  const waits = /1 waits for another attempt \(--retry-delay\)/;
+  const waits = /1 item is waiting to be retried \(--retry-delay\)/;
   await waitUntil(() => existsSync(join(cwd, 'starts')), 'the first attempt');
   await askUntil(
     () => printed('status'),

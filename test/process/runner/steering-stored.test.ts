@@ -74,7 +74,7 @@ test('a job with a pending add request is not reported as done, and the next run
   assert.equal(wait.status, 75, wait.stderr);
   assert.match(dry.stdout, /more\/x/);
   assert.deepEqual(new Set(listed()), before, 'no reader has applied the request');
-  assert.match(await job.ask('gc --yes --retire', 69), /a stored request is waiting/);
+  assert.match(await job.ask('gc --yes --retire', 69), /a request .* has not been applied/);
   await finish(job, `${MASTER} --input in`);
   assert.deepEqual(namesOf(job), ['0.txt', 'x']);
   await job.ask('wait');

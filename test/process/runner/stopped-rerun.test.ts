@@ -37,7 +37,7 @@ test('stopping a rerun preserves the results of items that it has not started', 
   assert.equal(readFileSync(join(cwd, 'exported/e/stdout'), 'utf8'), 'of e\n');
   assert.equal((await succeed(['results', '--print'])).stdout, 'of a\nof c\nof d\nof e\n');
 
-  const notice = /keeps 3 results that the last --rerun all has not replaced/;
+  const notice = /the last --rerun all did not finish, so this run keeps 3 results/;
   const preview = await succeed(['run', '--dry-run', ...LINE]);
   assert.equal(preview.stdout, 'sh tool b\n');
   assert.match(preview.stderr, notice);

@@ -197,7 +197,7 @@ test('--touch fails without modifying the job if it cannot determine the current
   for (const flag of ['--rerun all', '--watch', '--feedback'])
     assert.match(await refusal(2, `run --touch ${flag}`), /--touch cannot be used with/);
   for (const name of ['explore', 'submit', 'master'])
-    assert.match(await refusal(2, `${name} --touch`), /only `flockstep run`/);
+    assert.match(await refusal(2, `${name} --touch`), /only by `flockstep run`/);
   const { stderr } = await shell.expect(2, 'run --touch --setup >set -- provided-tool {} ::: a');
   assert.match(stderr, /cannot examine provided-tool, which the setup provides/);
   assert.ok(!readdirSync(shell.path).includes('set'));

@@ -105,11 +105,14 @@ test('P-92: a renewal request is accepted only for the next generation of the cu
   ] as const)
     assert.equal(
       validateRenewalRequest(state, nextRequest(asking)),
-      `the request is of another ${other}`,
+      `the renewal request has an unexpected ${other}`,
     );
   // A request from an earlier view, relabelled with this view's ID.
   const earlier = { ...nextRequest({ ...state, view: OTHER }), view: VIEW };
-  assert.equal(validateRenewalRequest(state, earlier), 'the request is of another token');
+  assert.equal(
+    validateRenewalRequest(state, earlier),
+    'the renewal request has an unexpected token',
+  );
   const { token: _token, ...rest } = request;
   for (const value of [
     null,

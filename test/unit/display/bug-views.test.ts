@@ -38,8 +38,8 @@ const MARKUP = '</pre><script>a&b</script><!-- data -->"\\\u001b[2J\u202e';
 test('the exploration summary lists bugs, crashes and discarded findings', () => {
   assert.deepEqual(campaignLines(GROUPED).slice(2), [
     'found  2 bugs, 51 crashes (3 not reproduced), 1 hang; 1 bug fixed',
-    '       120 findings not kept: duplicate path, or bug has enough inputs',
-    '       4000 crashes not examined: the same edges as a frequent bug',
+    "       120 findings discarded: duplicate code path, or the bug's input limit was reached",
+    '       4000 crashes not examined: same coverage as a frequently seen bug',
     'newest SEGV in parse (app.c:12)',
   ]);
   assert.equal(campaignBrief(GROUPED), '9 edges, 2 bugs, 51 crashes, 1 hang');
@@ -114,7 +114,7 @@ test('bugs found while a notification is being sent are batched into the next on
     sent.map(({ message }) => message.split('\n')[0]),
     [
       `flockstep: new bug ${ID}: SEGV in parse (app.c:12)`,
-      `flockstep: 3 new bugs, the last is ${ID}: SEGV in parse (app.c:12)`,
+      `flockstep: 3 new bugs, most recently ${ID}: SEGV in parse (app.c:12)`,
     ],
   );
 });
@@ -184,8 +184,8 @@ test('the HTML report limits the bugs and crash reports shown, and states what w
   assert.equal(countOf('<article'), BUGS_SHOWN);
   assert.equal(countOf(`<pre>${'x'.repeat(REPORT_BYTES_SHOWN)}</pre>`), REPORTS_SHOWN);
   assert.equal(countOf('the full report is <code>bugs/r.txt'), REPORTS_SHOWN);
-  assert.equal(countOf('Its report is omitted'), BUGS_SHOWN - REPORTS_SHOWN);
-  assert.match(html, /7 more are omitted; <code>flockstep findings out</);
+  assert.equal(countOf('The crash report is omitted'), BUGS_SHOWN - REPORTS_SHOWN);
+  assert.match(html, /7 more bugs are omitted; <code>flockstep findings out</);
   assert.match(
     sectionOf([bugOf()], () => null),
     /bugs\/r\.txt<\/code> cannot be read/,

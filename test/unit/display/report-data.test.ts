@@ -317,7 +317,7 @@ test('a lost master is listed with the items that it held', () => {
       text,
     ]),
     [
-      [0, 'view', '2 masters on a, b began'],
+      [0, 'view', '2 masters on a, b started'],
       [1, 'proof', 'lock: proved between 2 hosts'],
       [5, 'loss', '1 master on b lost, 1 item leased on b ran again'],
     ],

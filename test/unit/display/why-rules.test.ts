@@ -347,7 +347,7 @@ const textsOf = (more: Partial<JobDiagnosis>): string =>
 test('after exit status 70, flockstep why prints the cause before the suggested commands', () => {
   assert.match(
     textsOf(BROKEN_LOCK),
-    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nHave the lock .* repaired.*\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\nWhen it passes, start.*\n  flockstep inspect \/e\/1.2.json$/,
+    /^The run ended with exit status 70, because the proof of the lock failed in renewal 2: master 1 excluded failed: got the lock \[E_CONTROL].*\nAsk .* to fix locking.*\n  flockstep doctor .*\n.*alpha, beta.*\n  flockstep qualify .*\nWhen it passes, start.*\n  flockstep inspect \/e\/1.2.json$/,
   );
   const bug = { rank: 0, code: 'E_INVARIANT', text: 'a check failed' };
   assert.match(
@@ -394,10 +394,10 @@ test('flockstep why singles out a slow client only if another client is fast', (
     masters: THREE,
     delays: delaysOf([1, 100, 900], [1, 90, 800], [1, 90, 110]),
   });
-  assert.match(one, /gamma \(master 2\) 900 ms, earlier 110 ms\..*\n.* of gamma\.$/);
+  assert.match(one, /gamma \(master 2\) 900 ms, previously 110 ms\..*\n.* of gamma\.$/);
   assert.doesNotMatch(one, /alpha|beta/);
   const all = textsOf({ masters: THREE, delays: delaysOf([1, 800, 900]) });
-  assert.match(all, /Master 0 on alpha measures this.*\n.* of gamma, beta, alpha\.$/);
+  assert.match(all, /Master 0 on alpha took these measurements.*\n.* of gamma, beta, alpha\.$/);
 });
 
 test('flockstep why estimates the remaining time from the completion rate', (t) => {
@@ -463,5 +463,5 @@ test('flockstep why does not suggest starting a master manually for a submitted 
 
 test('flockstep why explains that running again after gc --retire starts a new job', () => {
   const [cause] = causesOf(seen({}, { job: null, isRetired: true }));
-  assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /starts a new job/);
+  assert.match(describeCause(cause!, { typed: [], dir: 'job' }).remedy, /start a new job/);
 });

@@ -229,7 +229,7 @@ test('unreadable or overly deep directories are rejected, and the remaining inpu
   assert.ok(deep.length < 500, 'pages of it help nobody');
   assert.equal(shut, 'shut: is a directory that cannot be listed: EACCES');
   assert.deepEqual(others, []);
-  assert.deepEqual(remarks, ['hidden files and directories left out: 3']);
+  assert.deepEqual(remarks, ['hidden files and directories skipped: 3']);
 });
 
 test('files with non-UTF-8 names become distinct, readable inputs', async (t) => {

@@ -46,7 +46,7 @@ test('the target is the first program after wrappers such as timeout and env', (
 
 test('if all inputs have the same coverage, explore suggests checking the --coverage arguments', () => {
   const alike = { edges: 3, kept: 0, discarded: 9, imported: 0, crashes: 0, hangs: 0 };
-  assert.match(campaignHints(alike, 1).join(' '), /look alike.*--coverage/);
+  assert.match(campaignHints(alike, 1).join(' '), /not be reading its input.*--coverage/);
   assert.deepEqual(campaignHints({ ...alike, kept: 1 }, 1), []);
 });
 

@@ -87,7 +87,7 @@ describe('Grid Engine resource requests', () => {
   it('requests whole nodes of mixed sizes only if the site has an exclusive resource', async (t) => {
     const exclusive = 'exclusive excl BOOL EXCL YES YES 0 1000\n';
     const recorded = site(t, cluster(instanceOf(4) + instanceOf(16), exclusive));
-    assert.match((await planOf({})).notice ?? '', /free slots of its host, at least 4/);
+    assert.match((await planOf({})).notice ?? '', /free slots on its host, but at least 4/);
     assert.equal(await optionsFor({ least: { cpus: 5 } }), '-pe node 16 -R y');
     const has = { exclusive: '1.000000' };
     recorded.answer(cluster(instanceOf(4, has) + instanceOf(16, has), exclusive));
@@ -120,7 +120,7 @@ describe('Grid Engine resource requests', () => {
     await refuses({ gpus: 1, cpus: 2 }, /pass --cpus 1/);
     withGpus('gpu_a100 a100 INT <= YES JOB');
     assert.equal(await optionsFor({ gpus: 1, more: ['-l a100=1'] }), '-l a100=1');
-    await refuses({ gpus: 2, more: ['-l a100=1'] }, /fewer than 2 GPUs/);
+    await refuses({ gpus: 2, more: ['-l a100=1'] }, /fewer than the required 2 GPUs/);
   });
 
   it("requests memory through the site's resource and leaves enough address space for Node.js", async (t) => {

@@ -169,7 +169,7 @@ test('members of an interrupted group are reported by their last known ranks', (
   assert.equal(
     interruptionText(interruptedGroupOf(states)),
     'The group was interrupted: no member is alive, and ranks 0, 2 and 3 (node) had not finished. ' +
-      'At the end, rank 0 was waiting in allreduce; rank 2 was waiting for a message from rank 1.',
+      'When the group stopped, rank 0 was waiting in allreduce; rank 2 was waiting for a message from rank 1.',
   );
 });
 

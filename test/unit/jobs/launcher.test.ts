@@ -234,7 +234,7 @@ for (const [name, environment, expected] of CONTRADICTIONS)
     assert.equal(answer.kind, 'refused');
     assert.equal(
       answer.reason('--size'),
-      `${expected}: one was inherited from an enclosing job; unset it, or pass --size`,
+      `${expected}: one launcher's variables come from an enclosing job; unset them, or pass --size`,
     );
     assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });
@@ -514,7 +514,7 @@ test('a member takes its rank and size from torchrun, even inside another launch
     assert.deepEqual([rank, size], [1, 2]);
   }
   assert.equal(isInSlurmShell({ ...SLURM, ...TORCHRUN, SLURM_PTY_PORT: '1' }, true), false);
-  assert.throws(() => underTorchrun({ RANK: '2' }), /torchrun.*RANK=2 does not match/);
+  assert.throws(() => underTorchrun({ RANK: '2' }), /torchrun.*RANK=2 is out of range/);
   assert.equal(underTorchrun({ ...SLURM, RANK: '0', WORLD_SIZE: '1' }).size, 4);
   assert.equal(memberPlacementOf({ RANK: '1', WORLD_SIZE: '2' }).kind, 'none');
   assert.equal(placementOf(TORCHRUN).kind, 'none', 'a master ignores it');

@@ -210,14 +210,17 @@ test('PBS batch jobs are classified as waiting, running, ending or stuck', async
     [{ job_state: 'Q', comment: never }, `stuck ${never}`],
     [{ job_state: 'H', Hold_Types: 'u' }, 'waiting held by the user'],
     [{ ...held, depend: 'afterany:0.ctl@ctl' }, 'waiting held until another batch job ends'],
-    [{ ...held, depend: 'afterany:99.ctl@ctl' }, 'stuck held for 99.ctl, which has left the queue'],
+    [
+      { ...held, depend: 'afterany:99.ctl@ctl' },
+      'stuck held by a dependency on 99.ctl, which has left the queue',
+    ],
     [
       { ...held, comment: 'job held, too many failed attempts to run' },
       'stuck job held, too many failed attempts to run',
     ],
     [
       { job_state: 'W', Execution_Time: 'Sun Dec  6 23:59:00 2026' },
-      'waiting its start time has not come 2026-12-06T23:59:00',
+      'waiting start time not reached 2026-12-06T23:59:00',
     ],
   ];
   const finished = (id: string): string =>

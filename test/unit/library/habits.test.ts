@@ -64,7 +64,10 @@ test('an unsupported GNU parallel placeholder causes a warning', () => {
     assert.equal(warnings.length, 1, line);
     assert.ok(warnings[0]?.includes(`${text} is not replaced`), line);
   }
-  assert.match(placeholderWarnings(parsed('--input d c {1} {2} ::: a')).join(), /the file is \{\}/);
+  assert.match(
+    placeholderWarnings(parsed('--input d c {1} {2} ::: a')).join(),
+    /use \{\} for the input file/,
+  );
 });
 
 test('valid placeholders, values and the braces of other languages cause no warning', () => {
@@ -87,7 +90,7 @@ test('a space-separated table is rejected if the command expects several columns
   await assert.rejects(table('0.1 10\n', ['{1}', '{2}'], { header: 'none' }), refusal);
   await assert.rejects(table('a a.fq\nb b.fq\n', ['{1}', '{2}']), refusal);
   await assert.rejects(table('#name reads\na a.fq\nb b.fq\n', ['{reads}']), refusal);
-  assert.match((await table(text, ['echo $rate'])).remarks.join(), /no column sets \$rate/);
+  assert.match((await table(text, ['echo $rate'])).remarks.join(), /\$rate is not set/);
   const { rows } = await table('sample id\nday one\n', ['{sample id}', '{}', '{id}', '{print}']);
   assert.deepEqual(rows, ['day one']);
 });

@@ -33,10 +33,7 @@ test('a leading ~ in a path option is expanded, including in options passed to o
   );
   assert.deepEqual([flags.workdir, flags.output], [['/people/me/runs/{}'], ['/people/me/out']]);
   assert.equal(read({ table: '~$sheet.xlsx' }).values.table, '~$sheet.xlsx');
-  assert.throws(
-    () => read({ export: '~bob/x' }),
-    failsWith('E_USAGE', /only a shell expands ~bob/),
-  );
+  assert.throws(() => read({ export: '~bob/x' }), failsWith('E_USAGE', /does not expand ~bob/));
 });
 
 test('every option documented as a path is parsed as a path', () => {

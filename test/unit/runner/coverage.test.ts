@@ -203,7 +203,10 @@ test('the coverage log audit detects a missing entry, a duplicate feature and a 
   };
   assert.equal(faultWith(1, {}), undefined);
   assert.match(faultWith(7, null) ?? '', /^7.json is missing/);
-  assert.match(faultWith(7, { number: 8 }) ?? '', /^7.json has a number that does not match/);
+  assert.match(
+    faultWith(7, { number: 8 }) ?? '',
+    /^7.json has a sequence number that does not match/,
+  );
   assert.match(faultWith(7, { features: [0] }) ?? '', /^7.json claims coverage/);
   assert.match(faultWith(7, { features: [] }) ?? '', /^257.json does not contain the combined/);
 });

@@ -59,9 +59,9 @@ const ROWS: Readonly<Record<string, Row>> = {
     TIMED_OUT,
     'exceeded its time',
     { timeout: 1001 },
-    /its limit was 1s/,
+    /time limit was 1s/,
   ],
-  'a timeout without a limit': [TIMED_OUT, 'exceeded its time', {}, /its limit was 1s/],
+  'a timeout without a limit': [TIMED_OUT, 'exceeded its time', {}, /time limit was 1s/],
   'a timeout at a lowered limit': [TIMED_OUT, 'exceeded its time', { timeout: 500 }, null],
   'a timeout with limits in a column': [TIMED_OUT, 'exceeded its time', { timeout: null }, null],
   'a timeout that is accepted now': [

@@ -309,6 +309,6 @@ for (const rule of ['unread', 'unreported', 'unfenced', 'anyView'] as const)
     } catch (error) {
       // The violation can also trip an assertion, when a master that has voted learns of a
       // transaction after the decision.
-      assert.match(String(error), /a prepared master has written no transaction/);
+      assert.match(String(error), /must not write to the ledger after agreeing to finish/);
     }
   });

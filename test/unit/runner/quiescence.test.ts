@@ -108,7 +108,7 @@ test('P-65: a peer acknowledges a commit only if it voted yes on the same ballot
   assert.deepEqual(step.vote, { ...yes, committed: true });
   assert.throws(
     () => stepPeer({ state: 'prepared', token: T, ledger: B }, commit, idle),
-    /no transaction/,
+    /must not write to the ledger/,
   );
 });
 

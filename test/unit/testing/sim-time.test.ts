@@ -189,7 +189,7 @@ test('a simulation whose time never advances reports a livelock', async () => {
     simulate({ seed }, async (world) => {
       for (;;) await world.sleep(0);
     }),
-    /livelock at 0 ms.*events in one instant/,
+    /livelock at 0 ms.*events ran without time advancing/,
   );
   await assert.rejects(
     simulate({ seed }, async (world) => {

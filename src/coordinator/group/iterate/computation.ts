@@ -135,7 +135,11 @@ export class Computation {
       if (verdict.kind === 'refused') this.refuse(verdict.difference);
       if (verdict.kind === 'behind') {
         isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
-        if (!isOver) this.refuse('not finished a computation that they already completed');
+        if (!isOver)
+          this.refuse(
+            'called iterate for a computation that the others are already ' +
+              'past, and cannot find its stored result',
+          );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;
         this.compareMembers(roster, statuses);

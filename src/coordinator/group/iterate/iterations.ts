@@ -51,7 +51,9 @@ export class Iterations {
     const { program } = request;
     const running = program ? this.begin(program, request, wait) : this.running;
     if (running === null || (program === undefined && running.action === null))
-      return refuseUsage('iterate: a request without a program must answer an instruction');
+      return refuseUsage(
+        'iterate: the request needs a `program` field, unless it replies to an `iterated` message',
+      );
     running.action = null;
     running.computation.wait = wait;
     try {
@@ -89,10 +91,14 @@ export class Iterations {
     // Locks are independent of rounds, so their requests must survive that.
     if (running === null || type === 'iterate' || type === 'lock') return perform();
     if (type === 'recover')
-      refuseUsage('recover: iterate recovers automatically; let the error propagate from the step');
+      refuseUsage(
+        'recover: iterate recovers automatically; let the error propagate from the step function',
+      );
     if (running.action !== 'step')
       return type === 'exchange'
-        ? refuseUsage('during iterate, only its step may start a collective')
+        ? refuseUsage(
+            'while iterate is running, collectives may be called only from the step function',
+          )
         : perform();
     return running.computation.inStep(wait, perform);
   }

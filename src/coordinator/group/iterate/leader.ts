@@ -48,7 +48,7 @@ export class Leader {
   }
 
   get store(): StateStore {
-    invariant(this.opened !== null, 'rank 0 opens the store before a round');
+    invariant(this.opened !== null, 'rank 0 must open the stored state before a round starts');
     return this.opened;
   }
 

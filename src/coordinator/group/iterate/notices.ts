@@ -7,8 +7,8 @@ const OPTION = 'compareCode: false (in Python, compare_code=False)';
 const CHANGES_SHOWN_MAX = 3;
 
 export const finishedNotice = (round: number): string =>
-  `the computation already finished at round ${round}, so no round runs; ` +
-  'if other code or data changed, pass a new version';
+  `the computation already finished at round ${round}, so no more rounds will run; ` +
+  'to recompute after changing data or code outside the step function, pass a new `version`';
 
 export const resumedNotice = (round: number): string =>
   `the computation resumes from the stored state of round ${round}`;
@@ -59,8 +59,8 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `pass the former first state, apply the change inside the step, and set ${OPTION}`
-    : `stop this run before that round, and run the same step with ${OPTION}`;
+    ? `pass the original first state, apply your change inside the step function, and set ${OPTION}`
+    : `stop this run before it reaches that round, then run it again with ${OPTION}`;
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };
 
@@ -89,8 +89,8 @@ export const otherComputationNotices = (
   }
   if (chosen !== records[0])
     notices.push(
-      'another computation has run here since this state was stored; ' +
-        'if the step writes files, that run may have replaced them',
+      'another computation has run in this directory since this state was stored; ' +
+        'it may have overwritten files that your step function wrote',
     );
   return notices;
 };

@@ -94,7 +94,7 @@ export class UsedValueCheck {
     this.compare(used, {
       withTexts: (other) => `${other} on ${member}`,
       withoutTexts: `differs on ${member}`,
-      purpose: 'if these members must not compute together',
+      purpose: 'to prevent members with different values from computing together',
       ofOtherStep: `${member} is running a different step function`,
     });
   }
@@ -122,7 +122,7 @@ export class UsedValueCheck {
       );
     }
     if (clauses.length === 0) return;
-    const advice = `put ${clauses.length === 1 ? 'it' : 'them'} into \`version\` ${wording.purpose}`;
+    const advice = `include ${clauses.length === 1 ? 'this value' : 'these values'} in \`version\` ${wording.purpose}`;
     this.notify(`warning: ${printable(listed(clauses))}; ${advice}`);
   }
 }

@@ -91,9 +91,14 @@ export class NamedLocks {
    */
   async acquire(lock: AgentRequestOf<'lock'>, wait: OperationWait): Promise<number> {
     const { id, name, deadlineMs, inside = [] } = lock;
-    if (this.requests.has(id)) refuseUsage(`id ${id} is in use until its lock is released`);
+    if (this.requests.has(id))
+      refuseUsage(
+        `request id ${id} cannot be reused until the lock ` + `that it requested is released`,
+      );
     if (inside.some((outer) => this.holdings.get(outer)?.name === name))
-      refuseUsage(`${describeLock(name)} was requested inside its own block, and is not reentrant`);
+      refuseUsage(
+        `${describeLock(name)} was requested by code that already holds it; locks are not reentrant`,
+      );
     if (this.isLeaving) throw leavingError(name);
     const request = this.requester.add(name, { mayWait: deadlineMs !== 0 });
     this.requests.set(id, { request, wait });
@@ -141,7 +146,7 @@ export class NamedLocks {
     if (refusal === 'exhausted')
       return new FlockstepError(
         'E_BUDGET',
-        `${lock}: the group has run out of tokens; see the limits in docs/reference/groups.md#locks`,
+        `${lock}: the group has run out of fencing tokens; see the limits in docs/reference/groups.md#locks`,
       );
     return new FlockstepError(
       'E_USAGE',

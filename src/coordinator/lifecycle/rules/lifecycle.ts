@@ -222,7 +222,10 @@ export const stepMaster = (state: LifecycleState, event: LifecycleEvent): Master
     case 'halted':
       return state.stage === 'working' ? unchanged(state) : halt(state);
     case 'entered':
-      check(state.stage === 'changing', 'a view is entered after it was seen');
+      check(
+        state.stage === 'changing',
+        'a master must detect a membership change before applying it',
+      );
       return unchanged({ ...state, stage: 'opening', isFounded: false });
     case 'stop-requested':
       return requestStop(state, event.stopRequest);

@@ -163,7 +163,10 @@ const stepPrepared = (
   if (ballot.verdict === 'abort')
     return { gate: { state: 'open', answered: gate.token }, freeze: false };
   if (ballot.verdict === 'prepare') return { gate };
-  check(self.ledger === gate.ledger, 'a prepared master has written no transaction');
+  check(
+    self.ledger === gate.ledger,
+    'a master must not write to the ledger after agreeing to finish',
+  );
   return {
     gate: { ...gate, state: 'committed' },
     vote: { token: gate.token, idle: true, ledger: gate.ledger, committed: true },

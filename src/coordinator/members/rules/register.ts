@@ -98,8 +98,11 @@ export const encodeText = (
   capacity: number,
   line: Buffer,
 ): Uint8Array | null => {
-  check(capacity % REGISTER_PAGE_BYTES === 0, 'a register line is whole pages');
-  check(line.length === capacity, 'the line to write into has the capacity');
+  check(
+    capacity % REGISTER_PAGE_BYTES === 0,
+    'the size of a heartbeat record must be a multiple of the page size',
+  );
+  check(line.length === capacity, 'the write buffer must be the same size as a heartbeat record');
   const text = sealCanonical(canonical);
   if (Buffer.byteLength(text) + 1 > capacity) return null;
   const end = line.write(text, 'utf8');

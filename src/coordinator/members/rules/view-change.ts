@@ -92,8 +92,10 @@ export const turnOf = (members: readonly MemberStatus[], incarnation: string): n
 export const validateViewTransition = (previous: View, view: View): string | null => {
   const problem = validateView(view, previous.view + 1);
   if (problem !== null) return problem;
-  if (view.previous !== previous.digest) return 'it does not follow its predecessor';
-  if (view.epoch !== previous.epoch) return 'it belongs to a different epoch';
+  if (view.previous !== previous.digest)
+    return 'it does not follow its predecessor: the digest recorded for the previous view is wrong';
+  if (view.epoch !== previous.epoch)
+    return 'it belongs to a different epoch than the previous view';
   const { kind, joined, left, evicted } = view.cause;
   const before = previous.members.map(({ incarnation }) => incarnation);
   const after = view.members.map(({ incarnation }) => incarnation);
@@ -101,8 +103,9 @@ export const validateViewTransition = (previous: View, view: View): string | nul
     return after.some((one) => before.includes(one))
       ? 'it starts a run, but includes members of the previous view'
       : null;
-  if (view.run !== previous.run) return 'it changes the run';
-  if (view.configuration !== previous.configuration) return 'it changes the options';
+  if (view.run !== previous.run) return 'its run ID differs from that of the previous view';
+  if (view.configuration !== previous.configuration)
+    return 'its options differ from those of the previous view';
   const dropped = new Set([...left, ...evicted]);
   const expected = [...before.filter((one) => !dropped.has(one)), ...joined];
   if (joined.some((one) => before.includes(one)))
@@ -111,7 +114,7 @@ export const validateViewTransition = (previous: View, view: View): string | nul
     return 'it drops a master that was not a member';
   return after.length === expected.length && after.every((one, rank) => one === expected[rank])
     ? null
-    : 'its members do not match its cause';
+    : 'its member list does not match the joins and departures that it records';
 };
 
 /**

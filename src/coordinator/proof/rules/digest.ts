@@ -37,13 +37,13 @@ const sha256 = (domain: string, ...parts: readonly Uint8Array[]): Hex256 =>
 const ascii = (text: string): Buffer => Buffer.from(text, 'ascii');
 
 const raw = (token: Hex256): Buffer => {
-  check(isHex256(token), 'a digest argument is 64 lowercase hex characters');
+  check(isHex256(token), 'a hash input must be 64 lowercase hex characters');
   return Buffer.from(token, 'hex');
 };
 
 const u64 = (value: bigint | number): Buffer => {
   const wide = BigInt(value);
-  check(wide >= 0n && wide <= GENERATION_MAX, 'a digest argument is within 0..2^63-1');
+  check(wide >= 0n && wide <= GENERATION_MAX, 'a number to be hashed must be between 0 and 2^63-1');
   const bytes = Buffer.alloc(8);
   bytes.writeBigUInt64BE(wide);
   return bytes;
@@ -120,7 +120,7 @@ const isJitter = (intervalSeconds: number, jitterFraction: number): boolean =>
 
 /** The fingerprint (F) of the renewal configuration. */
 export const configurationFingerprint = (epoch: Hex256, timing: RenewalTiming): Hex256 => {
-  check(isRenewalTiming(timing), 'renewal timing is within its bounds');
+  check(isRenewalTiming(timing), 'the timing settings for lock proof renewal must be in range');
   return sha256(
     'symcc-cluster-lock-renewal-config-v1',
     raw(epoch),
@@ -137,13 +137,19 @@ export const renewalRequestToken = (
   generation: Generation,
   fingerprint: Hex256,
 ): Hex256 => {
-  check(isGeneration(generation) && generation >= 1n, 'a renewal has generation 1 or later');
+  check(
+    isGeneration(generation) && generation >= 1n,
+    'lock proof renewals must be numbered from 1',
+  );
   return sha256('symcc-cluster-lock-renewal-v2', raw(epoch), u64(generation), raw(fingerprint));
 };
 
 /** The digest (J_g) from which the jitter of generation g is derived. */
 export const jitterDigest = (epoch: Hex256, generation: Generation): Hex256 => {
-  check(isGeneration(generation) && generation >= 1n, 'a renewal has generation 1 or later');
+  check(
+    isGeneration(generation) && generation >= 1n,
+    'lock proof renewals must be numbered from 1',
+  );
   return sha256('symcc-cluster-lock-renewal-jitter-v1', raw(epoch), u64(generation));
 };
 
@@ -168,7 +174,7 @@ export const delayFromDigest = (
     Number.isFinite(intervalSeconds) &&
       intervalSeconds >= 0 &&
       isJitter(intervalSeconds, jitterFraction),
-    'interval and jitter are within their bounds',
+    'the renewal interval and jitter must be in range',
   );
   const unit = Number(raw(digest).readBigUInt64BE(0) >> 11n) / 2 ** 53;
   const upper = intervalSeconds * (1 + jitterFraction);
@@ -209,7 +215,7 @@ export interface TranscriptFacts {
  * lock.
  */
 export const proofTranscript = (facts: TranscriptFacts): Hex256 => {
-  check(facts.members.length > 0, 'a proof has members');
+  check(facts.members.length > 0, 'a lock proof must have at least one member');
   const counts = [
     facts.generation,
     facts.members.length,

@@ -166,17 +166,17 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   if (!ascending) found.push(`members are not in strictly ascending rank order`);
   if (!isDeepStrictEqual(representatives, topology.representatives))
     found.push(
-      `representatives are ${listed(representatives)}, ` +
+      `the ranks recorded as representing the clients are ${listed(representatives)}, ` +
         `but the lowest ranks on the clients are ${listed(topology.representatives)}`,
     );
   if (record.clients !== topology.representatives.length)
     found.push(
-      `clients is ${record.clients}, but the members imply ${topology.representatives.length}`,
+      `the recorded client count is ${record.clients}, but the member list implies ${topology.representatives.length}`,
     );
   const synthetic = topology.members.some((member) => member.synthetic);
   if (record.syntheticTopology !== synthetic)
     found.push(
-      `syntheticTopology is ${record.syntheticTopology}, but the members imply ${synthetic}`,
+      `the field syntheticTopology is ${record.syntheticTopology}, but the member list implies ${synthetic}`,
     );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: injected } of members) {
@@ -199,10 +199,14 @@ const timeFindings = (record: Evidence): string[] => {
   for (const { phase, localMs, elapsedMs } of record.phases) {
     sumMs += elapsedMs;
     if (localMs > elapsedMs + ROUNDING_MS)
-      found.push(`${phase}: the local part took ${localMs} ms, but the total is ${elapsedMs} ms`);
+      found.push(
+        `${phase}: local work took ${localMs} ms, longer than the whole phase (${elapsedMs} ms)`,
+      );
   }
   if (sumMs > record.elapsedMs + ROUNDING_MS * (record.phases.length + 1))
-    found.push(`the phases took ${sumMs.toFixed(3)} ms, but the total is ${record.elapsedMs} ms`);
+    found.push(
+      `the phases took ${sumMs.toFixed(3)} ms, longer than the whole proof (${record.elapsedMs} ms)`,
+    );
   return found;
 };
 
@@ -241,12 +245,14 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   if (topology.representatives.length < 2)
     found.push('a verified proof requires at least two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
-    found.push(`holders are ${listed(holders)}, but expected all clients or the scheduled subset`);
+    found.push(
+      `the ranks that held the lock (${listed(holders)}) are not the ones scheduled to test it`,
+    );
   if (!record.members.every(({ client }) => isClient(client)))
     found.push('a verified proof requires a client id for every member');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
     found.push(
-      `a verified proof requires one or more distinct read methods, not ${listed(record.ways)}`,
+      `a verified proof must list at least one read method and no duplicates, but lists ${listed(record.ways)}`,
     );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
@@ -264,7 +270,7 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   });
   if (record.transcript !== transcript)
     found.push(
-      `transcript is ${record.transcript || 'empty'}, but the record's contents hash to ${transcript}`,
+      `the recorded digest is ${record.transcript || 'empty'}, but the record's contents hash to ${transcript}`,
     );
   return found;
 };
@@ -309,7 +315,7 @@ export const verifyEvidence = (record: Evidence): string[] => {
   if (BigInt(record.generation) > GENERATION_MAX)
     found.push(`generation ${record.generation} exceeds 63 bits`);
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
-    found.push(`the writer ${record.writer} is not a member`);
+    found.push(`the proof was recorded by rank ${record.writer}, which is not a member`);
   if (record.ways.some((way) => !READ_METHODS.includes(way))) found.push('unknown read method');
   const kind = record.verified
     ? verifiedFindings
@@ -373,13 +379,17 @@ export const verifySeries = (
     if (compareKeys(prior.key, key) >= 0) found.push(`${name}: is out of order`);
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
-      found.push(`${name}: comes after generation ${prior.key.generation} of its view had failed`);
+      found.push(
+        `${name}: should not exist, because lock proof ${prior.key.generation} of the same view failed`,
+      );
     // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a long series has a
     // gap after its first record. Half that number counts as long, because a running job may remove
     // records while they are being read.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
     if (!mayFollowGap && key.generation > prior.key.generation + 1n)
-      found.push(`${name}: the generations since ${prior.key.generation} are missing`);
+      found.push(
+        `${name}: the lock proofs between number ${prior.key.generation} and this one are missing`,
+      );
   }
   return found;
 };

@@ -26,7 +26,7 @@ export const passedMessage = (
 
 /** Reports that this master's part of a phase failed, which ends the proof on every master. */
 export const failedMessage = (rank: number, error: string): PayloadPhase => {
-  check(error !== '', 'a failure has a reason');
+  check(error !== '', 'a failed lock proof must have an error message');
   return { ...passedMessage(rank), ok: false, error: boundedText(error) };
 };
 

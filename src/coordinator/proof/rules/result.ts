@@ -255,16 +255,19 @@ export const verifiedResult = (
   };
   check(
     validateProofEvidence(result) === null,
-    'only evidence that passed the gate is called verified',
+    'a lock proof must pass all checks before it is marked as verified',
   );
-  check(isHex256(proof.transcript), 'a proof has a transcript');
+  check(isHex256(proof.transcript), 'a verified lock proof must have a valid digest');
   return result;
 };
 
 const UNPROVED = { clean: false, verified: false, scope: 'none', transcript: '' } as const;
 
 export const unverifiedResult = (facts: ResultFacts, topology: Topology): ProofResult => {
-  check(topology.representatives.length === 1, 'only one client goes unverified and clean');
+  check(
+    topology.representatives.length === 1,
+    'the lock proof may be skipped only if there is a single client',
+  );
   return {
     ...facts,
     ...factsOf(topology),

@@ -146,7 +146,7 @@ export const verifyVisibility = (
   const { verdict, deadlineMs, measurements, error } = visibility;
   const found: string[] = [];
   const key = (kind: string, writer: number, reader: number): string =>
-    `${kind} from ${writer} to ${reader}`;
+    `${kind} from rank ${writer} to rank ${reader}`;
   const seen = measurements.map(({ kind, writer, reader }) => key(kind, writer, reader));
   const expected = representatives.flatMap((writer) =>
     VISIBILITY_KINDS.flatMap((kind) =>
@@ -156,19 +156,21 @@ export const verifyVisibility = (
     ),
   );
   for (const [index, name] of seen.entries()) {
-    if (!expected.includes(name)) found.push(`visibility of ${name} cannot have been measured`);
-    if (seen.indexOf(name) !== index) found.push(`visibility of ${name} is recorded twice`);
+    if (!expected.includes(name)) found.push(`unexpected visibility measurement: ${name}`);
+    if (seen.indexOf(name) !== index) found.push(`duplicate visibility measurement: ${name}`);
   }
   for (const name of expected)
-    if (error === '' && !seen.includes(name)) found.push(`visibility of ${name} is missing`);
+    if (error === '' && !seen.includes(name)) found.push(`missing visibility measurement: ${name}`);
   for (const { kind, writer, reader, delayMs } of measurements)
     if (delayMs !== null && delayMs > deadlineMs)
       found.push(
-        `visibility of ${key(kind, writer, reader)} took ${delayMs} ms, beyond the deadline`,
+        `${key(kind, writer, reader)} took ${delayMs} ms to become visible, which exceeds the deadline`,
       );
   const measured = { ...beginVisibility(representatives), measurements };
   const due = visibilityOf(measured, error).verdict;
   if (verdict !== due)
-    found.push(`the visibility verdict is ${verdict}, but its measurements imply ${due}`);
+    found.push(
+      `the file visibility test is recorded as ${verdict}, but its measurements imply ${due}`,
+    );
   return found;
 };

@@ -49,7 +49,7 @@ const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   return fact(
     'session',
     `${record.session} of ${record.requester}: ${plural(slots.length, 'slot')} (${states}), ` +
-      `${plural(cachedBytes, 'byte')} of cached replies${record.dead ? ', answers retries only' : ''}`,
+      `${plural(cachedBytes, 'byte')} of cached replies${record.dead ? ', closed to new calls' : ''}`,
   );
 };
 
@@ -83,8 +83,10 @@ const recoveryFindings = (recovery: JournalRecovery): string[] => {
     ...damaged.map(({ line, reason }) => `line ${line} cannot be read: ${reason}`),
     ...(lostSessions.length === 0
       ? []
-      : [`lost to the damage: session ${lostSessions.join(', ')}`]),
-    ...(lostClients.length === 0 ? [] : [`lost to the damage: client ${lostClients.join(', ')}`]),
+      : [`sessions lost because of damaged lines: ${lostSessions.join(', ')}`]),
+    ...(lostClients.length === 0
+      ? []
+      : [`clients lost because of damaged lines: ${lostClients.join(', ')}`]),
   ];
 };
 
@@ -128,7 +130,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
         recovered.reason === ''
           ? []
           : [
-              `the caller would restart from scratch and lose the outcomes of its calls: ${recovered.reason}`,
+              `cannot be recovered, so a restarted caller would lose the outcomes of its calls: ${recovered.reason}`,
             ],
     };
   const { record, out } = recovered;

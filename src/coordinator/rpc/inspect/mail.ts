@@ -88,7 +88,7 @@ const workFindings = (call: Call): string[] => {
   return workDigestOf(call, named.principal) === call.workDigest
     ? []
     : [
-        'the work digest does not match the steps and the caller, so the call would be rejected (GARBAGE_ARGS)',
+        'the checksum (work digest) does not match the contents of the call, so it would be rejected (GARBAGE_ARGS)',
       ];
 };
 
@@ -142,7 +142,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
       header &&
         fact(
           'slots in use',
-          `up to ${header.highest}; slot limit change ${header.acknowledgedGeneration} acknowledged; ` +
+          `highest: ${header.highest} (the caller has seen limit revision ${header.acknowledgedGeneration}); ` +
             `the reply is ${header.cacheThis ? 'cached for retries' : 'not cached'}`,
         ),
       fact('xid', String(call.xid)),
@@ -202,13 +202,13 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     facts: [
       fact('job', reply.epoch),
       header &&
-        fact('session', `${addressText(header)}${header.dead ? '; it answers retries only' : ''}`),
+        fact('session', `${addressText(header)}${header.dead ? '; closed to new calls' : ''}`),
       header && fact('header', statusName(header.status)),
       header &&
         fact(
           'slots',
-          `up to ${header.highest} may be used, the target is ${header.target}, ` +
-            `as of slot limit change ${header.resizeGeneration}`,
+          `highest allowed: ${header.highest}; highest preferred: ${header.target} ` +
+            `(limit revision ${header.resizeGeneration})`,
         ),
       fact('xid', String(reply.xid)),
       fact('life', `generation ${reply.life} of the replying process's journal`),
@@ -220,7 +220,7 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
       ),
     ],
     findings: [
-      ...(reply.body !== null && body === null ? ['its body is not a valid reply body'] : []),
+      ...(reply.body !== null && body === null ? ['the body of the reply is malformed'] : []),
       ...((reply.denied === null) === (reply.accepted === null)
         ? ['a reply must be marked as either denied or accepted']
         : []),
@@ -258,7 +258,7 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
     return fact('rings', 'unknown recipient: the call notification is malformed');
   const { peer, kind, name, text } = announced;
   const head = `${peer}: ${kind} ${name}`;
-  if (text === null) return fact('rings', `${head}, in a file`);
+  if (text === null) return fact('rings', `${head}, stored in a separate file`);
   const within = { ...context, name };
   const description =
     kind === 'call'

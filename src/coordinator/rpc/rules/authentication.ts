@@ -64,9 +64,9 @@ export const credentialOf = (
   machine: string,
 ): Credential => {
   const body = { machine: '', id: principal.id, groups: [...principal.groups] };
-  check(isNamedBody(body), 'the principal has a valid name');
+  check(isNamedBody(body), 'the identity of the caller must have a valid name');
   const restBytes = CREDENTIAL_BYTES_MAX - Buffer.byteLength(JSON.stringify(body));
-  check(restBytes >= 0, 'a principal fits its credential');
+  check(restBytes >= 0, 'the identity of the caller must fit within the credential size limit');
   const characters = [...machine.replaceAll('\0', '?')].slice(0, 255);
   // Measure the JSON text, because an escape is longer than its character.
   while (Buffer.byteLength(JSON.stringify(characters.join(''))) - 2 > restBytes) characters.pop();

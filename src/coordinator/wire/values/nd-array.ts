@@ -81,7 +81,7 @@ export class NdArray<Data extends NumericArray = NumericArray> {
   constructor(data: Data, shape: readonly number[], dtype?: ElementType) {
     const type = dtype ?? elementTypeOf(data);
     if (!isElementType(type) || !holds(data, type))
-      refuseUsage(`NdArray: its data is not a typed array for ${dtype ?? 'numbers'}`);
+      refuseUsage(`NdArray: data must be a typed array of ${dtype ?? 'numbers'}`);
     const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
     if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))
       refuseUsage(`NdArray: ${data.length} numbers do not fit the shape [${shape.join(', ')}]`);

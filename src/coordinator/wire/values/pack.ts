@@ -81,7 +81,7 @@ class Walk {
     if (typeof value === 'bigint') return this.visitInteger(value);
     if (typeof value !== 'object') return this.refuse(value);
     if (this.path.length >= DEPTH_MAX)
-      refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX}`);
+      refuseUsage(`the value contains itself, or is nested deeper than ${DEPTH_MAX} levels`);
     if (Array.isArray(value)) return this.visitList(value);
     if (value instanceof NdArray) {
       const { data, dtype, shape } = value as NdArray;
@@ -302,7 +302,7 @@ export class Unpacker {
     let rest = this.header === null ? this.takeHeader(chunk) : chunk;
     while (rest.length > 0) {
       const array = this.arrays[this.index];
-      if (array === undefined) throw damagedValue('it is too long');
+      if (array === undefined) throw damagedValue('it is longer than its header declares');
       const part = rest.subarray(0, array.length - this.offset);
       array.set(part, this.offset);
       rest = rest.subarray(part.length);
@@ -329,7 +329,7 @@ export class Unpacker {
       this.header = parseHeader(line);
       const sizes = this.header.marks.flatMap(({ bytes }) => bytes ?? []);
       if (sizes.reduce((sum, each) => sum + each, line.length) !== this.bytes)
-        throw damagedValue('its size does not match its arrays');
+        throw damagedValue('its total size does not match the array sizes in its header');
       this.arrays = sizes.map((bytes) => new Uint8Array(bytes));
     }
     return chunk.subarray(end);

@@ -341,7 +341,7 @@ export class ItemTableView {
       spacer.replaceChildren(...(height > 0 ? [row] : []));
     }
     if (printed !== undefined && length > printed)
-      this.count.textContent += `, the first ${printed} printed`;
+      this.count.textContent += ` (only the first ${printed} are printed)`;
     this.mark();
   }
 

@@ -40,7 +40,7 @@ const header = (data: ReportData, totals: Totals): HTMLElement[] => {
     queued: 'The job is waiting for its nodes. ',
     running: 'The job is still running: the charts omit commands that have not finished. ',
     stopped:
-      'No master was running when this report was written; repeat the command to resume the job. ',
+      'No master was running when this report was written; rerun the original command to resume the job. ',
     unknown: 'Only the results of this job remain, so its masters are not shown. ',
   };
   return [
@@ -241,7 +241,9 @@ if (packed !== null && place !== null) {
       document.documentElement.dataset['shown'] = '';
     },
     (error: unknown) => {
-      place.append(el('p', {}, `This browser cannot show the rest: ${String(error)}`));
+      place.append(
+        el('p', {}, `This browser cannot show the rest of the report: ${String(error)}`),
+      );
     },
   );
 }

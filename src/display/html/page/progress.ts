@@ -66,13 +66,17 @@ export const progressSection = (
     const mean = part.reduce((sum, count) => sum + count, 0) / part.length;
     return [momentText((at[index] ?? 0) * 1000), countText(done), countText(failed), fixed(mean)];
   });
-  const columns = ['until', 'done', 'failed', 'commands at a time'];
+  const columns = ['until', 'done', 'failed', 'concurrent commands'];
   const element = section(
     'progress',
     'Progress',
     ended,
     busy,
-    asTable('Finished items, and mean concurrent commands since the previous row', columns, rows),
+    asTable(
+      'Finished items over time, with the average number of running commands per interval',
+      columns,
+      rows,
+    ),
   );
   const draw = (charts: TimeCharts): void => {
     charts.add(ended, {
@@ -88,7 +92,7 @@ export const progressSection = (
       label: `Concurrent commands: ${fixed(totals.atOnce)} on average.`,
       height: 130,
       data: [at, [...progress.running]],
-      options: countOptions(series('commands at a time', 'busy', fixed, totals.atOnce)),
+      options: countOptions(series('concurrent commands', 'busy', fixed, totals.atOnce)),
     });
   };
   return { element, draw };

@@ -177,7 +177,7 @@ const eventList = ({ events, from }: ReportData): HTMLElement[] => {
   const shown = events.filter((event) => event.kind !== 'proof' || event === proofs.at(-1));
   if (shown.length === 0) return [];
   return longTable(
-    'Events of the masters',
+    'Master events',
     [{ title: 'when', isNarrow: true }, { title: 'event' }],
     shown.map(({ at, text }) => [at === null ? '' : momentText(from + at), text]),
   );
@@ -284,7 +284,7 @@ export const timelineSection = (
     legend(),
     box,
     readout,
-    asTable('What the workers of each host did', columns, laneRows(hosts, wallMs)),
+    asTable('Worker activity by host', columns, laneRows(hosts, wallMs)),
     ...eventList(data),
   );
   const draw = (charts: TimeCharts): void => {

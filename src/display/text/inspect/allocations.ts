@@ -30,8 +30,8 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
     TICKET,
     RECORD_BYTES_MAX,
     ({ number, slot, replaces }) => ({
-      headline: `number ${number}, in slot ${slot}`,
-      facts: replaces === 0 ? [] : [fact('replaces', `ticket ${replaces}`)],
+      headline: `batch job request ${number} (first request for this node: ${slot})`,
+      facts: replaces === 0 ? [] : [fact('replaces', `request ${replaces}`)],
     }),
   ),
   sealedRecordRow('nodes wanted', WANTED, RECORD_BYTES_MAX, ({ nodes, options }) => ({
@@ -41,7 +41,7 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('step of a pipeline', PIPELINE_STEP, RECORD_BYTES_MAX, (record) => {
     const { from, with: shared = [], end } = record;
     return {
-      headline: `reads ${plural(from.length, 'job')}`,
+      headline: `reads the results of ${plural(from.length, 'job')}`,
       facts: [
         ...from.map(({ name }) => fact('from', name)),
         ...shared.map(({ name, given }) =>

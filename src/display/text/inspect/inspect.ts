@@ -218,10 +218,14 @@ const inspectRecord = (
   const { kind } = row;
   const about = { exitCode: 1, record, kind } as const;
   if (bytes.length > row.bytesMax)
-    return rejected(bytes, about, `${kind}: exceeds the size limit (${row.bytesMax} bytes)`);
+    return rejected(
+      bytes,
+      about,
+      `${labelOf(kind)}: exceeds the size limit (${row.bytesMax} bytes)`,
+    );
   const description = row.describe(bytes, context);
   if (typeof description === 'string')
-    return rejected(bytes, about, `${kind}, damaged: ${description}`);
+    return rejected(bytes, about, `${labelOf(kind)}, damaged: ${description}`);
   return described(bytes, { record, kind }, description);
 };
 
@@ -239,10 +243,10 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   const row = ROWS.get(record);
   const { kind = '', bytesMax = EVIDENCE_BYTES_MAX } = row ?? {};
   if (size <= bytesMax) return null;
-  const text = `too large (${size} bytes, at most ${bytesMax})`;
+  const text = `too large (${size} bytes; the limit is ${bytesMax})`;
   return row === undefined
     ? rejected(file, { exitCode: 69 }, `is not a record: ${text}`)
-    : rejected(file, { exitCode: 1, record, kind }, `${kind}: ${text}`);
+    : rejected(file, { exitCode: 1, record, kind }, `${labelOf(kind)}: ${text}`);
 };
 
 export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection => {
@@ -264,6 +268,10 @@ const LABELS: ReadonlyMap<string, string> = new Map([
   ['made so far', 'created'],
   ['mark', 'directory marker'],
   ['rings', 'notifies'],
+  ['endings of a ledger segment', 'attempt outcomes of a ledger segment'],
+  ['free lock of a proof', 'uncontended lock file for the lock proof'],
+  ['payloads of an exchange', 'messages exchanged between masters'],
+  ['register of a proof', 'lock proof status file'],
 ]);
 
 const labelOf = (name: string): string => LABELS.get(name) ?? name;

@@ -50,7 +50,7 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
-    headline: `status from one of ${plural(ranks.masters, 'master')}`,
+    headline: `status reported by one of ${plural(ranks.masters, 'master')}`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
     ),
@@ -105,7 +105,7 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   const { shards, sha256 } = opened.value;
   if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not match';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
-  return { headline: `cached \`results\` rows as of ${plural(transactions, 'transaction')}` };
+  return { headline: `cached \`results\` rows after ${plural(transactions, 'ledger update')}` };
 };
 
 /**
@@ -163,7 +163,7 @@ export const describeSchemaless = (
   }
   const [, selection, named] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
   if (named !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
-    const headline = `positions of inputs in selection ${selection}`;
+    const headline = `the order in which inputs were listed in selection ${selection}`;
     return {
       kind: 'order of the inputs',
       description: { headline, findings: checkName(bytes, named) },
@@ -180,7 +180,7 @@ export const describeSchemaless = (
   return {
     kind: 'payloads of an exchange',
     description: {
-      headline: `${plural(names.length, 'payload')} in rank order: ${tally(names)}`,
+      headline: `${plural(names.length, 'message')} in rank order: ${tally(names)}`,
       findings: checkName(bytes, digest),
     },
   };

@@ -70,12 +70,12 @@ const ITEMS_SHOWN = 8;
 
 const operationText = (operation: Transaction['operations'][number]): string => {
   if (operation.kind === 'view') return plural(operation.members.length, 'member');
-  if (operation.kind === 'roll') return `continues in ${operation.segment}`;
+  if (operation.kind === 'roll') return `the ledger continues in segment ${operation.segment}`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
     const part = share === undefined ? '' : ` in partition ${share.rank} of ${share.size}`;
     const phases = operation.pending === true ? 'finished and pending' : 'finished';
-    return `the ${phases} items of selection ${from}${part}, with ${plural(except.length, 'exception')}`;
+    return `carries over the ${phases} items of selection ${from}${part}, with ${plural(except.length, 'exception')}`;
   }
   if (operation.kind === 'applied') return `the requests up to number ${operation.position}`;
   return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;
@@ -102,7 +102,7 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
       `write mode: ${frame.carrier.uses}; visibility of other masters' writes: ${frame.carrier.sees}`,
     ),
     word &&
-      fact('its word', `message sent for phase ${word.phase} of exchange ${short(word.token)}`),
+      fact('its word', `this master reached phase ${word.phase} of barrier ${short(word.token)}`),
     decision &&
       fact(
         'decision',
@@ -168,7 +168,9 @@ export const describeRegister = (
     facts: [...lineFacts, ...frameFacts(frame, context)],
     findings: [
       ...(matchesName ? [] : ['its file name belongs to another master']),
-      ...(lines[frame.sequence % 2] === current ? [] : ['its latest update is on the wrong line']),
+      ...(lines[frame.sequence % 2] === current
+        ? []
+        : ['its latest update is on the wrong line of the file']),
     ],
   };
 };
@@ -211,11 +213,11 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
     headline: `progress of the lock proof (${rankText(rank)}, view ${view}, update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('its word', `messages sent up to phase ${word.phase}`),
+      word !== undefined && fact('its word', `this process has reached phase ${word.phase}`),
       verdict &&
         fact(
           'verdict',
-          `${verdict.outcome} at ${verdict.phase} of exchange ${short(verdict.token)}` +
+          `${verdict.outcome} at phase ${verdict.phase} of barrier ${short(verdict.token)}` +
             (verdict.error === '' ? '' : `: ${verdict.error}`),
         ),
     ],
@@ -314,7 +316,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       ...roots
         .slice(0, ITEMS_SHOWN)
         .map(({ origin, path, selection }) =>
-          fact('root', `${path}, as ${origin}/, last used in selection ${selection}`),
+          fact('root', `${path} (shown as ${origin}/), last used in selection ${selection}`),
         ),
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
     ],
@@ -353,7 +355,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   ),
   sealedRecordRow('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
     headline:
-      kept === undefined ? plural(items.length, 'item') : 'calls that had already completed',
+      kept === undefined
+        ? plural(items.length, 'item')
+        : 'resubmitted Python calls that already have results',
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
@@ -378,7 +382,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
-    headline: `random value ${nonce.sequence} written during a lock test`,
+    headline: `random test value written during a lock proof (write number ${nonce.sequence})`,
     facts: [fact('nonce', nonce.nonce)],
   })),
   sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
@@ -407,7 +411,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const { epoch, shard, segment, endings } = record;
     const failed = endings.filter(({ reason }) => reason !== undefined).length;
     return {
-      headline: `${plural(endings.length, 'attempt')} of shard ${shard}, ${failed} failed`,
+      headline: `${plural(endings.length, 'attempt')} recorded in shard ${shard}, ${failed} failed`,
       facts: [fact('job', epoch), fact('segment', segment)],
     };
   }),
@@ -447,7 +451,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     ({ view, generation, delays }) => ({
       headline: `lock proof ${generation} of view ${view}, as timed by rank 0`,
       facts: delays.map(({ holder, reader, ms }) =>
-        fact(`rank ${reader}`, `confirmed the write of rank ${holder} after ${ms} ms`),
+        fact(`rank ${reader}`, `saw the data written by rank ${holder} after ${ms} ms`),
       ),
     }),
   ),
@@ -463,7 +467,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {
-      headline: `after round ${state.round} of computation ${program.position}`,
+      headline: `saved after round ${state.round} of computation ${program.position}`,
       facts: [
         fact('finished', isLast ? 'yes' : 'no'),
         fact('group', plural(members, 'member')),

@@ -44,15 +44,15 @@ interface Options {
 }
 
 const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
-  hang: 'a hang has no stack trace to identify it',
+  hang: 'hangs have no stack trace, so a smaller input cannot be checked for the same bug',
   unreproduced: 'the crash cannot be reproduced',
-  moved: 'its inputs now show another bug',
+  moved: 'its inputs now trigger a different bug',
   fixed: 'it is fixed',
 };
 
 const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
   if (build === null)
-    refuseUsage('--minimize: the job does not record a build; resume it with --coverage first');
+    refuseUsage('--minimize: the job has no coverage build; resume the job with --coverage first');
   const [missing] = missingPathsOf(build);
   if (missing !== undefined)
     throw new FlockstepError('E_BUILD', `--minimize: ${missing} does not exist`);

@@ -48,7 +48,7 @@ const collectWithoutRoom = async (
     const logs = ports.directory.hostPath(`${layout.epochs}/*/logs`);
     throw new FlockstepError(
       'E_NO_SPACE',
-      'the disk or quota is full, and gc must store up to five small files before it removes more: ' +
+      'the disk or quota is full, but gc needs room for up to five small files before it can continue: ' +
         `remove some other files, such as ${logs}, and run gc again`,
       { cause: error },
     );
@@ -65,7 +65,9 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   // describe the output directory.
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
-    refuseUsage('--replaced and --files remove results: specify the output directory of the job');
+    refuseUsage(
+      '--replaced and --files remove results, so they require the output directory of the job',
+    );
   if (replaced || files) await throwIfPurged(dirs.dir);
   const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);
   const output =

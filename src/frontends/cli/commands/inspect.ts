@@ -56,9 +56,9 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
     const problem = irregularity(status);
     if (problem !== null) return problem;
     if (status.size > INSPECT_BYTES_MAX)
-      return `is larger than any record (${status.size} bytes, at most ${INSPECT_BYTES_MAX})`;
+      return `is too large to be a record (${status.size} bytes; the limit is ${INSPECT_BYTES_MAX})`;
     const known = inspectSize(status.size, readHead(real, BEGINNING_BYTES));
-    return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'is gone';
+    return known ?? readRegularFile(real, INSPECT_BYTES_MAX) ?? 'no longer exists';
   } catch (error) {
     ignoreFailure(error);
     const errno = errnoOf(error);
@@ -82,7 +82,7 @@ const readStandardInput = (): Uint8Array | Inspection | string => {
       if (count === 0) return Buffer.concat(chunks);
       total += count;
       if (total > INSPECT_BYTES_MAX)
-        return `is larger than any record (${INSPECT_BYTES_MAX} bytes)`;
+        return `is too large to be a record (the limit is ${INSPECT_BYTES_MAX} bytes)`;
       chunks.push(Buffer.from(chunk.subarray(0, count)));
       const known = inspectSize(total, chunks[0] ?? chunk);
       if (known !== null) return known;

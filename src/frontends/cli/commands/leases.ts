@@ -81,7 +81,7 @@ const selectLeases = (
   const [any] = found;
   if (any === undefined)
     refuseUsage(
-      `the job has no item ${quoted}: specify its name, its id, or at least ${ID_CHARACTERS_MIN} characters of it`,
+      `the job has no item ${quoted}: specify its name, its id, or at least ${ID_CHARACTERS_MIN} characters of the id`,
     );
   const keys = new Set(found.map((one) => one.item));
   held = held.filter((lease) => keys.has(lease.item));
@@ -98,7 +98,7 @@ const selectLeases = (
     throw new FlockstepError(
       'E_RELEASE',
       `item ${first.item} cannot be released: its result is committed, ` +
-        `and will be published by its master or a successor`,
+        `and will be published by its master, or by another if that master exits`,
     );
   return held;
 };
@@ -165,7 +165,7 @@ const lineOf = (lease: Lease): string => {
   const { item, name, token, attempts, phase, master, incarnation, since, outcome } = lease;
   const holder =
     master === null
-      ? `${incarnation.slice(0, 8)} (expired: not in the view)`
+      ? `${incarnation.slice(0, 8)} (expired: this master is no longer in the run)`
       : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
   const granted =
     since === null
@@ -193,7 +193,7 @@ const textOf = (record: Leases): string => {
     action === 'list'
       ? `${plural(leasesCount, 'lease')}: ${job}`
       : dryRun
-        ? `${plural(count('releasable'), 'lease')} to release; pass --yes to proceed: ${job}`
+        ? `${plural(count('releasable'), 'lease')} to release (${job}); pass --yes to proceed`
         : `${plural(count('released'), 'lease')} of ${leasesCount} released: ${job}`;
   const more = leasesCount - LEASES_SHOWN;
   const shown = leases.slice(0, LEASES_SHOWN).map(lineOf);

@@ -349,7 +349,8 @@ const queryFailures = (job: Job): LogQuery => {
         : `no command ran for the failed items: ${printable(why)}`,
     remark:
       failed.length > FAILURES_SHOWN
-        ? `the last ${FAILURES_SHOWN} of ${failed.length} failed items; \`flockstep results --failed\` lists all`
+        ? `showing the last ${FAILURES_SHOWN} of ${failed.length} failed items; ` +
+          `\`flockstep results --failed\` lists all`
         : '',
   };
 };
@@ -386,7 +387,7 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const quoted = JSON.stringify(printable(query));
   const nothing =
     `no command ran for ${quoted}: ` +
-    `specify an item's name, the last part of it, its id, #N or the path of its input`;
+    `specify an item's name, the last part of its name, its id, its position (#N) or the path of its input`;
   const [item, ...more] = found;
   if (item === undefined) {
     const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
@@ -486,7 +487,7 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   if (isFailures === (query !== undefined))
     refuseUsage(
       isFailures
-        ? `${JSON.stringify(query)} holds no job: --failed takes a job directory, not an item`
+        ? `${JSON.stringify(query)} does not contain a job: --failed takes a job directory, not an item`
         : `no item given for ${dirs.output ?? dirs.dir}; specify one, or use --failed`,
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
@@ -503,7 +504,7 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   const remarks = [
     damaged > 0 ? `${plural(damaged, 'damaged line')} skipped` : '',
     incomplete > 0
-      ? `the end of ${plural(incomplete, 'stream')} is missing: a file was removed, or is damaged`
+      ? `the end of ${plural(incomplete, 'output stream')} is missing: a stored output file was removed or is damaged`
       : '',
     items.size === 0 ? search.nothing : search.remark,
   ];

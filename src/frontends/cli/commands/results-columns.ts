@@ -196,7 +196,7 @@ export const duplicateNameNotices = (
       ...(fields.has(name) && !request.hasAllFields ? [`.${name}`] : []),
     ];
     if (others.length === 0 || others.some((other) => words.includes(other))) return [];
-    return `--columns: ${name} is a built-in column; for your column, use ${others.join(' or ')}`;
+    return `--columns: ${name} is a built-in column; for your own column with that name, use ${others.join(' or ')}`;
   });
 };
 

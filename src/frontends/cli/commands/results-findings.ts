@@ -74,7 +74,9 @@ export const findingsTable = async (
   const columns = (values.columns?.split(',') ?? (isData ? names : DEFAULT_COLUMNS)).map(
     (wanted) =>
       all.find(({ name }) => name === wanted) ??
-      refuseUsage(`findings have no column ${JSON.stringify(wanted)}, only ${names.join(', ')}`),
+      refuseUsage(
+        `findings have no column ${JSON.stringify(wanted)}; available columns: ${names.join(', ')}`,
+      ),
   );
   const job = await openExplorationReader(dirs);
   return { rows: job === null ? [] : await findingsOf(job), columns };

@@ -203,6 +203,6 @@ export const warnOfItemsNotDone = async (
   if (counts.open > 0) printWarning(`the output omits ${plural(counts.open, 'unfinished item')}`);
   if (job === null) return;
   const { isIncomplete } = await lastSelection(job.directory, job.view.epoch);
-  const why = isIncomplete ? 'has not listed all its inputs' : await whyItemsAreMissing(job);
+  const why = isIncomplete ? 'has not finished listing its inputs' : await whyItemsAreMissing(job);
   if (why !== null) printWarning(`the last run ${why}, so the output may be incomplete`);
 };

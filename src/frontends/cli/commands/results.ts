@@ -81,7 +81,7 @@ const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
   if (count > 0)
     await printNotice(
       `${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
-        `(column current); --current omits such rows`,
+        `(see the "current" column); use --current to hide such rows`,
     );
 };
 
@@ -106,9 +106,10 @@ const reportUnplanned = async (
       names.push(`${name ?? item} (${stateReason})`);
   }
   if (names.length === 0) return;
-  const run = state === 'lost' ? 'only a run of all items' : 'repeating the last run';
+  const run = state === 'lost' ? 'run the job on all items' : 'repeat the last run';
   await printNotice(
-    `${countedResults(names.length, state)}: ${fewNames(names)}; ${run} remakes ${names.length === 1 ? 'it' : 'them'}`,
+    `${countedResults(names.length, state)}: ${fewNames(names)}; ` +
+      `${run} to remake ${names.length === 1 ? 'it' : 'them'}`,
   );
 };
 
@@ -139,10 +140,12 @@ const warnOfUnrecorded = (
   const { gap, knowsCurrent } = unrecorded;
   if (gap !== null) printWarning(`${gap}; showing the remaining results`);
   for (const name of knowsCurrent ? (['all'] as const) : (['current', 'all'] as const))
-    if (typed.has(name)) printWarning(`--${name} has no effect without the records of the job`);
+    if (typed.has(name))
+      printWarning(`--${name} has no effect because the job's ledger is missing`);
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
-      'some inputs have results for several versions; the job records are missing, so the most recent result is used',
+      'some inputs have results for several versions; using the most recent result, ' +
+        'because the ledger that identifies the current version is missing',
     );
   return gap !== null;
 };
@@ -162,13 +165,14 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
   const why =
     left === 0
       ? 'it has not listed all its inputs'
-      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left, which results --all lists`;
+      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; use --all to list unfinished items`;
   await printNotice(`the job is unfinished: ${why}`);
 };
 
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   const why = job === null ? null : await whyItemsAreMissing(job);
-  if (why !== null) printWarning(`the last run ${why}, so this export removes nothing`);
+  if (why !== null)
+    printWarning(`the last run ${why}, so no previously exported files will be removed`);
   return why === null;
 };
 
@@ -200,7 +204,8 @@ const warnOfUnreadFields = (
   if (!fields && columns?.split(',').some(isField) !== true) return;
   const isMissing = first.path !== null && records.of(first) === null;
   printWarning(
-    `no fields for ${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
+    'cannot read JSON fields for ' +
+      `${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
       (isMissing
         ? 'its result is missing from the output directory'
         : 'the last line is not valid JSON, or too long'),
@@ -245,7 +250,9 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { job, queued, list } = await openResults(dirs);
   const isPartial = job !== null && values.current === true && (await hasUnlistedInputs(job));
   if (isPartial)
-    printWarning('the last run has not listed all its inputs: --current leaves out the rest');
+    printWarning(
+      'the last run has not finished listing its inputs, so --current may omit some results',
+    );
   const records = new ResultRecords(dirs.output);
   if (values.export !== undefined) {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };

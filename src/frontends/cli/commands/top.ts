@@ -171,7 +171,7 @@ class Top {
 
   private steer(command: string, ...items: readonly string[]): void {
     const key = this.keyFile === undefined ? [] : ['--cluster-key', this.keyFile];
-    this.notice = `${command}: asking the masters …`;
+    this.notice = `${command}: sending the request to the masters …`;
     // This command is never cancelled, so the request completes even if `top` exits.
     captureSubcommand([command, '--dir', this.dirs.dir, ...key, ...items], (lines) => {
       if (this.toCancel === null) this.notice = (lines.at(-1) ?? '').replace(/^flockstep: /, '');

@@ -132,7 +132,7 @@ const evaluateLosses = async (
   const earlier = losses.flatMap(({ items = [] }) => items.filter(isEarlier));
   const advice: string[] = [];
   if (losses.some(({ items }) => items?.every(isEarlier) !== true))
-    advice.push(`to remake what is lost, ${remakeAdvice(job, 'the job', 'lost')}`);
+    advice.push(`to remake the lost results, ${remakeAdvice(job, 'the job', 'lost')}`);
   if (earlier.some((item) => !replaced.has(item)))
     advice.push(
       'to remake the results that the last run did not select, ' +
@@ -165,7 +165,7 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   };
   const { contents = false } = parsed.values;
   if (contents && output === null)
-    refuseUsage('--contents checks results: specify the output directory of the job');
+    refuseUsage('--contents checks result files, so it requires the output directory of the job');
   const isRead = contents && output !== null;
   const retired = isRead && job === null ? await auditRetired(output) : null;
   const audit = retired ?? (await auditWithPrefetch({ directory, output: measured }));

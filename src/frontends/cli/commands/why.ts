@@ -149,7 +149,7 @@ export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   );
   const common = { remedy: '', master: null, item: null };
   if (failure !== undefined) {
-    const text = `The run failed: ${shownLine(failure)}. The state shortly before:${ranks}`;
+    const text = `The run failed: ${shownLine(failure)}. State of the ranks just before the failure:${ranks}`;
     return { ...why, exitCode: 1, causes: [{ ...common, cause: 'interrupted-group', text }] };
   }
   // Drop any `deadlock` cause, because it may be false: with version 1 of the flockstep.mpi

@@ -19,10 +19,10 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const { inputs, values, command: words } = sourcesOfItems(parsed);
   const hasInputs = inputs.length > 0 || values !== null;
   if (!hasInputs && !retryFailed)
-    refuseUsage('add requires --input, --each-line, --table, ::: and values, or --retry-failed');
+    refuseUsage('add requires --input, --each-line, --table, ::: VALUE..., or --retry-failed');
   if (words.length > 1)
     refuseUsage(
-      `add takes one kind of input and no command, but ${JSON.stringify(words[1])} follows`,
+      `add takes one kind of input and no command, but got the extra argument ${JSON.stringify(words[1])}`,
     );
   const dirs = changeableDirs(locateJob(words[0], namedDirs(parsed)));
   if (dirs.output === null) refuseUsage('add needs the output directory of the job: pass --output');

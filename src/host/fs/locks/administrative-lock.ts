@@ -36,7 +36,7 @@ export const underAdministrativeLock = async <T>(
     // needed most.
     if (NO_SPACE_ERRNOS.has(errnoOf(error) ?? '')) return part();
     if (errnoOf(error) !== 'ELOCKED')
-      throw new FlockstepError('E_STORE', `lock ${lockfilePath}: ${messageOf(error)}`, {
+      throw new FlockstepError('E_STORE', `cannot lock ${lockfilePath}: ${messageOf(error)}`, {
         cause: error,
       });
     throw new FlockstepError(

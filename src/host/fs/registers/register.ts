@@ -115,7 +115,7 @@ class RegisterFile implements RegisterWriter {
     } catch (error) {
       this.#hasFailed = true;
       this.#isShort.fill(false);
-      throw storeError('write register', this.#path, error);
+      throw storeError('write coordination file', this.#path, error);
     }
   }
 
@@ -197,7 +197,7 @@ class RegisterFile implements RegisterWriter {
     if (descriptor === null) return;
     this.#descriptor = null;
     if (this.#syncing !== 'no') return;
-    withStoreError('close register', this.#path, () => closeSync(descriptor));
+    withStoreError('close coordination file', this.#path, () => closeSync(descriptor));
   }
 }
 
@@ -221,7 +221,7 @@ export const createRegisterFile = (path: string, options: RegisterFileOptions): 
     // Remove the partial file, so that a retry can create it.
     unlinkQuietlySync(path);
     halfMade.add(path);
-    throw storeError('create register', path, error);
+    throw storeError('create coordination file', path, error);
   }
   return new RegisterFile(path, options, descriptor);
 };

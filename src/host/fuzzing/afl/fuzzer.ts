@@ -54,7 +54,10 @@ const REMEDIES: readonly (readonly [RegExp, string])[] = [
     'as root, write "core" to /proc/sys/kernel/core_pattern, or set AFL_I_DONT_CARE_ABOUT_MISSING_CRASHES=1',
   ],
   [/No instrumentation|shell script|not an ELF/, 'set --coverage to a binary built with afl-cc'],
-  [/invalid option|requires an argument|Bad syntax|Multiple -/, 'see --fuzzer-options'],
+  [
+    /invalid option|requires an argument|Bad syntax|Multiple -/,
+    'check the value of --fuzzer-options',
+  ],
 ];
 const ERROR_LINE =
   /^(?:\[-\] +(?:PROGRAM ABORT|SYSTEM ERROR) : |OS message : |afl-fuzz: |sh: )(.*)/;

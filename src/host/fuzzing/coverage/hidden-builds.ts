@@ -22,7 +22,7 @@ export const checkForScriptBuilds = async (build?: CoverageBuild | null): Promis
       warnings.push(
         `${option}: ` +
           `the binary started by ${printable(name)} is not checked for changes, so a rebuild goes unnoticed; ` +
-          `name the build itself, as in ${option} 'env NAME=VALUE ./build {}'`,
+          `specify the binary directly, as in ${option} 'env NAME=VALUE ./build {}'`,
       );
   }
   return warnings;

@@ -60,7 +60,7 @@ export class TargetChecks {
   noteSkippedEmpty(): void {
     this.#warnOnce(
       'empty',
-      'an empty input was not tested, because the driver of AFL++ does not pass it ' +
+      'an empty input was not tested, because the AFL++ driver does not pass it ' +
         'to LLVMFuzzerTestOneInput',
     );
   }
@@ -69,7 +69,7 @@ export class TargetChecks {
     this.#warnOnce(
       'sanitizer',
       `the sanitizer build cannot be started (${printable(why)}); until it can, ` +
-        'the coverage build examines new crashes, and no stored crash counts as fixed',
+        'new crashes are analyzed with the coverage build, and no stored crash is marked as fixed',
     );
   }
 

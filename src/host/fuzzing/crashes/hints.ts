@@ -8,15 +8,18 @@ import type { Trait } from './invocation.ts';
 
 export const HINTS = {
   counters:
-    "this race may be on AFL++'s own counters, and hide real ones; build with AFL_LLVM_THREADSAFE_INST=1",
+    "this data race may be in AFL++'s own counters and may hide real races; " +
+    'build with AFL_LLVM_THREADSAFE_INST=1',
   rethrown:
-    'the exception was caught and thrown again; with gdb installed, its origin tells bugs apart',
+    'the exception was caught and thrown again; install gdb to distinguish bugs by where it was first thrown',
   noStack:
-    'without a stack, different bugs look alike; build with -g -fsanitize=address, or install gdb',
-  noLines: 'without lines, different bugs may look alike; build with -g -O0, and do not strip',
+    'without a stack trace, different bugs look alike; build with -g -fsanitize=address, or install gdb',
+  noLines:
+    'without line numbers, different bugs may look alike; build with -g -O0, and do not strip',
   noRustLines:
-    'without lines, different bugs may look alike; build with -C debuginfo=1 -C strip=none -C opt-level=0',
-  merged: 'the optimiser may have given several checks one line; build with -g -O0',
+    'without line numbers, different bugs may look alike; build with -C debuginfo=1 -C strip=none -C opt-level=0',
+  merged:
+    'the optimiser may have merged several checks, so different bugs may report the same line; build with -g -O0',
 } as const;
 
 /**

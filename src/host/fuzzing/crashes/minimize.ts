@@ -180,10 +180,10 @@ class Minimizer {
 const reasonOf = (runs: readonly (CrashCause | null)[]): string => {
   const titles = [...new Set(runs.map((run) => (run === null ? 'no crash' : bugTitleOf(run))))];
   if (titles.length > 1)
-    return `its crash varies between runs, which showed ${titles.join(', ')}; try again`;
-  const now = runs[0] === null ? 'no longer crashes' : `now shows ${titles[0]}`;
+    return `the crash varies between runs of the same input (observed: ${titles.join(', ')}); try again`;
+  const now = runs[0] === null ? 'no longer crashes' : `now causes a different crash: ${titles[0]}`;
   const causes = 'either the crash varies between runs, or the build has changed';
-  return `its input ${now}; ${causes} (then resume the job)`;
+  return `the saved input ${now}; ${causes} (if you rebuilt the target, resume the job first)`;
 };
 
 /**

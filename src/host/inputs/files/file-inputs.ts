@@ -312,8 +312,9 @@ export class Inputs {
         isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;
       const made = entries.length - inputs.length;
       const { unmatched: remarks, firstYours } = selection;
-      if (hidden > 0) remarks.push(`hidden files and directories left out: ${hidden}`);
-      if (isUnexpected && made > 0) remarks.push(`files that match --makes left out: ${made}`);
+      if (hidden > 0) remarks.push(`hidden files and directories skipped: ${hidden}`);
+      if (isUnexpected && made > 0)
+        remarks.push(`input files skipped because they match --makes: ${made}`);
       if (isNewJob && firstYours !== undefined)
         remarks.push(
           `skipped files whose names end in .yours, such as ${abbreviateName(firstYours)}`,
@@ -451,7 +452,7 @@ const skippedJobNotices = (directories: readonly string[]): string[] => {
   if (directories.length === 0) return [];
   const more = directories.length > DIRECTORIES_SHOWN ? ', …' : '';
   const names = directories.slice(0, DIRECTORIES_SHOWN).map(abbreviateName).join(', ');
-  return [`directories of other jobs left out: ${directories.length} (${names}${more})`];
+  return [`directories of other jobs skipped: ${directories.length} (${names}${more})`];
 };
 
 /**

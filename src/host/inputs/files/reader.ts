@@ -50,7 +50,7 @@ export interface ReaderOptions extends IdentifierOptions {
 }
 
 const COPIED =
-  'copying listed files that other hosts may not see: ' +
+  'some listed files may not be visible on other hosts, so commands receive a temporary copy: ' +
   'files written next to {} will be lost; write to {out} instead';
 
 interface InputReadOptions {

@@ -33,7 +33,9 @@ export type InputSource =
 const NO_LIST = '/dev/null';
 
 const refuse = (typed: string, why: string): never =>
-  refuseUsage(`--input ${abbreviateName(typed)}: ${why}; pass a directory, a list file, or -`);
+  refuseUsage(
+    `--input ${abbreviateName(typed)}: ${why}; pass a directory, a list file, or - for standard input`,
+  );
 
 /**
  * Checks that the start of the file looks like a list, so that a wrong file is rejected before the

@@ -31,7 +31,7 @@ export const openPipe = (path: string): Readable => {
   if (fstatSync(descriptor).isFIFO())
     return new Socket({ fd: descriptor, readable: true, writable: false });
   closeSync(descriptor);
-  throw new FlockstepError('E_DIRECTORY', `${path} is no longer a pipe`);
+  throw new FlockstepError('E_DIRECTORY', `cannot read input: ${path} is no longer a pipe`);
 };
 
 export type ListSource = Extract<InputSource, { kind: 'list' | 'pipe' | 'stdin' }>;

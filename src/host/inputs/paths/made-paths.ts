@@ -94,8 +94,8 @@ export const readMadePath = async (declared: DeclaredPath): Promise<MadePath | n
 };
 
 /**
- * Takes a snapshot of the path before the command. If the path does not exist, creates its parent
- * and returns null.
+ * Takes a snapshot of the path before the command. If the path does not exist, or is not specific
+ * to this item, only creates its parent and returns null.
  */
 const prepare = async ({ path, kind }: DeclaredPath): Promise<PathSnapshot | null> => {
   const before = kind === 'own' ? await takeSnapshot(path) : null;
@@ -157,7 +157,7 @@ const leftoverIn = async (
       `if you edited it while the command ran, also pass ${rerun} once`
     : `if that is old output, ${cleanAdvice}`;
   if (first !== undefined)
-    return `still has ${plural(unchanged.length, 'file')} from before its command, such as ${first}; ${advice}`;
+    return `still has ${plural(unchanged.length, 'file')} from before the command ran, such as ${first}; ${advice}`;
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;

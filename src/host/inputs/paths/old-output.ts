@@ -99,9 +99,9 @@ export const foreignIn = ({ tree, own }: OldOutput): string[] =>
   [...tree.files.keys()].filter((name) => !isDeletable(own, name));
 
 export const SKIP_REASON =
-  'flockstep copies at most 1 GiB from a directory, and only what it can list';
+  'backups are limited to 1 GiB per directory and exclude directories that cannot be listed';
 
-const OLDER_REASON = 'it is older than the job; --touch adopts it as a result';
+const OLDER_REASON = 'it is older than the job; pass --touch to accept it as a result instead';
 
 interface Choice {
   readonly toSave: readonly string[];

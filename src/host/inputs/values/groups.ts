@@ -24,7 +24,7 @@ const NAME = /^[^{}#,\t\0]{1,256}$/;
 
 const checkName = (name: string, group: ValueGroup): void => {
   if (NAME.test(name) && !NUMBER.test(name)) return;
-  const remedy = name.includes(',') ? 'read a CSV file with --table' : 'write ::: NAME VALUE …';
+  const remedy = name.includes(',') ? 'to read a CSV file, use --table' : 'write ::: NAME VALUE …';
   refuseUsage(
     `--header: ${quoteCell(name)} of ${group.name} is not a valid column name: ${remedy}`,
   );

@@ -204,7 +204,7 @@ export const findHeader = (rows: readonly RawRow[], command: readonly string[]):
     if (word !== undefined)
       refuseLine(
         header.line,
-        `the command uses {${word}}, which is on line ${row.line} and not on this one: ` +
+        `the command uses {${word}}, but that name appears on line ${row.line}, not in this header: ` +
           `pass --header-line ${row.line} if that line is the header`,
       );
   }

@@ -17,7 +17,7 @@ const COLUMN_CHARACTERS_MAX = 256;
 
 const RENUMBERED =
   'row numbers are part of each item, so a finished row runs again if its number changes; ' +
-  'write the table with row.names = FALSE or index=False';
+  'to omit them, write the table with row.names = FALSE (R) or index=False (pandas)';
 
 interface Columns {
   /** The index and name of each column that is used. */
@@ -75,7 +75,7 @@ const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   const width = rowWidthOf(first);
   const remedy =
     width === header.cells.length + 1
-      ? 'name it (or the first column, if that has row names)'
+      ? 'name it in the header (or name the first column, if the rows start with row names)'
       : 'name it';
   if (width > rowWidthOf(header) && !hasPlace(header, first.cells.length - 1))
     refuse(
@@ -86,8 +86,8 @@ const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   if (mayHaveRowNames(header, rows))
     refuse(
       header.line,
-      'each row has one more separator than this header: add one at the start of the header ' +
-        'if the rows begin with row names, as from R, and otherwise at its end',
+      'each row has one more separator than this header: add a separator at the start of the header ' +
+        'if the rows start with row names (as R writes them); otherwise add one at the end',
     );
 };
 
@@ -95,7 +95,7 @@ const repeatedNameNotices = (headings: readonly string[], names: readonly string
   const repeated = new Set(headings.filter((heading, at) => heading !== names[at]));
   if (repeated.size === 0) return [];
   return [
-    `repeated names are numbered, in placeholders and in variables: ${[...repeated].join(', ')}`,
+    `duplicate column names get a numeric suffix in placeholders and variables: ${[...repeated].join(', ')}`,
   ];
 };
 
@@ -191,9 +191,12 @@ export const checkNames = (names: readonly string[], line: number): void => {
     if (name === ITEM_NUMBER)
       refuse(
         line,
-        `a column cannot be named ${quoteCell(ITEM_NUMBER)}: {${ITEM_NUMBER}} is the number of the row`,
+        `a column cannot be named ${quoteCell(ITEM_NUMBER)}: {${ITEM_NUMBER}} is reserved for the row number`,
       );
     if (name.length > COLUMN_CHARACTERS_MAX || name.includes('\0'))
-      refuse(line, `${quoteCell(name)} cannot be the name of a column`);
+      refuse(
+        line,
+        `${quoteCell(name)} is not a valid column name: it is too long or contains a NUL character`,
+      );
   }
 };

@@ -81,7 +81,7 @@ export const NO_LOADED_VALUES: LoadedValues = {
 };
 
 const VALUES_MAX = 255;
-const BINARY_LINES = 'it is binary, or its lines end with a NUL character (--null)';
+const BINARY_LINES = 'it is binary; if its values are separated by NUL characters, pass --null';
 
 /**
  * The non-empty lines with their numbers. Trailing whitespace is dropped unless lines end with NUL.
@@ -195,7 +195,7 @@ const checkPlaceholders = (placeholders: Placeholders, columns: readonly string[
     const name = columns[Number.parseInt(placeholder, 10) - 1];
     return name === undefined
       ? notice
-      : `${notice}; write {${name}}, or pass --no-header if the first line has values`;
+      : `${notice}; write {${name}}, or pass --no-header if the first line is data`;
   });
 };
 
@@ -207,7 +207,8 @@ const checkNames = (placeholders: Placeholders, columns: readonly string[]): str
   unknownAmong(placeholders, columns)
     .filter((word) => !/^\d/.test(word))
     .map(
-      (word) => `${unknownColumnNotice(word)}; with --header : the first value names its column`,
+      (word) =>
+        `${unknownColumnNotice(word)}; pass "--header :" to use the first value as the column name`,
     );
 
 const ROWS_PER_TEXT = 1024;
@@ -393,7 +394,7 @@ const rejectMissingHeaderOption = (
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
     refuseUsage(
-      `the command uses {${name}}: pass --header : to use the first value, ${name}, as the column name`,
+      `the command uses {${name}}: pass "--header :" to use the first value, ${name}, as the column name`,
     );
 };
 

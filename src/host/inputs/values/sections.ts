@@ -97,7 +97,7 @@ export const findSection = (
   if (part === undefined)
     return refuseLine(
       first.line,
-      'cannot determine which section to read; pass --header-line N with the line of its column names',
+      'cannot determine which section to read; pass --header-line N, where N is the line with its column names',
     );
   const choice =
     other === undefined ? '' : `; for ${other.title}, pass --header-line ${other.head?.line}`;

@@ -11,7 +11,7 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN } from './header.ts';
 
 const REMEDY =
-  'spaces do not separate columns: use commas or tabs, as in ' +
+  'spaces do not separate columns: use commas or tabs; to convert the file, run ' +
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
 /**
@@ -36,5 +36,7 @@ export const checkSpaces = (
   const variable = [...command.join(' ').matchAll(/\$\{?(\w+)/g)].find(([, name = '']) =>
     names.includes(name),
   );
-  return variable === undefined ? [] : [`no column sets $${variable[1]}, because ${REMEDY}`];
+  return variable === undefined
+    ? []
+    : [`$${variable[1]} is not set from the table, because ${REMEDY}`];
 };

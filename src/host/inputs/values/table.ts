@@ -103,7 +103,10 @@ const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly s
   for (const { line, beside } of rows) {
     const value = beside?.find(({ name }) => used.includes(name));
     if (value !== undefined)
-      refuse(line, `only some rows have ${value.name}: name that column in the header`);
+      refuse(
+        line,
+        `the command uses ${value.name}, but only some rows have that column: name it in the header`,
+      );
   }
 };
 

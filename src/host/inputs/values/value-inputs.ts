@@ -348,7 +348,8 @@ export class Values {
     const variableConflictNotices = columns.filter((name) => isTakenVariable(name, inherited));
     if (variableConflictNotices.length === 0) return [];
     return [
-      `no variables are set for ${variableConflictNotices.join(', ')}: these names are already in use`,
+      `columns not exported as environment variables: ${variableConflictNotices.join(', ')} ` +
+        '(these names are already in use)',
     ];
   }
 }

@@ -34,7 +34,7 @@ interface Layout {
 const positionOf = (address: string): CellPosition => {
   const [, letters = '', digits] =
     /^\$?([A-Z]{1,3})\$?(\d{1,9})$/.exec(address.toUpperCase()) ?? [];
-  if (digits === undefined) refuseDamaged(`${quoteCell(address)} is not the address of a cell`);
+  if (digits === undefined) refuseDamaged(`${quoteCell(address)} is not a valid cell address`);
   let column = 0;
   for (let at = 0; at < letters.length; at += 1) column = 26 * column + letters.charCodeAt(at) - 64;
   return { line: Number(digits), column: column - 1 };
@@ -161,7 +161,9 @@ class Grid {
   private set({ line, cells }: SheetRow, column: number, text: string): void {
     this.cellCount += Math.max(0, column + 1 - cells.length);
     if (this.cellCount > CELLS_MAX)
-      refuseUsage(`the rows of the sheet span more than ${CELLS_MAX} cells by line ${line}`);
+      refuseUsage(
+        `the sheet exceeds the limit of ${CELLS_MAX} cells (including empty ones) at line ${line}`,
+      );
     while (cells.length < column) cells.push('');
     cells[column] = text;
   }

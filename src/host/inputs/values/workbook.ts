@@ -84,7 +84,8 @@ const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => 
   const tables = sheets.filter(({ type }) => type === 'worksheet');
   if (tables.length <= 1) return tables[0] ?? sheets[0];
   const used = tables.filter(({ part }) => hasValue(archive, part, textOf));
-  if (used.length > 1) refuseUsage(`choose one of its sheets with --sheet: ${namesOf(used)}`);
+  if (used.length > 1)
+    refuseUsage(`the workbook has several sheets; choose one with --sheet: ${namesOf(used)}`);
   return used[0];
 };
 
@@ -112,7 +113,7 @@ export const readSheet = async (bytes: Buffer, choice: Choice): Promise<RawRow[]
       refuseLine(
         line,
         `the formula in column ${cells.indexOf(NO_RESULT) + 1} has no stored result: ` +
-          'open the file in a spreadsheet and save it',
+          'open the file in a spreadsheet program and save it again',
       );
   return rows;
 };

@@ -83,7 +83,7 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   // --workdir resolves paths against the working directory, in which Node would replace any bytes
   // that are not UTF-8.
   if (source.workdir !== undefined)
-    requireUtf8('with --workdir, the directory', workingDirectory());
+    requireUtf8('cannot use --workdir: the current directory', workingDirectory());
   const [program = ''] = command;
   const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';

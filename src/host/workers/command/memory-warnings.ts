@@ -43,7 +43,7 @@ export class MemoryWarnings {
     if (bytes <= reservedBytes || this.isSilent || this.named.has(item)) return;
     this.named.add(item);
     this.warn(
-      `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} used ${sizeText(bytes)} of memory, more than its ` +
+      `${(name ?? item).slice(0, NAME_CHARACTERS_MAX)} used ${sizeText(bytes)} of memory, more than its reserved ` +
         `${sizeText(reservedBytes)} (--memory-per-item)` +
         (this.isSilent ? '; further memory warnings from this master are suppressed' : ''),
     );

@@ -168,7 +168,7 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   if (fitting.length === 0)
     refuseUsage(
       `${where} has no host with a recognized GPU resource: ` +
-        'name it, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
+        'specify the resource, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
     );
   const most = Math.max(...fitting.map(({ slots }) => slots));
   if (most < wanted.slots)
@@ -240,8 +240,8 @@ const wholeNode = (wanted: Wanted, { environment, instances }: QueueChoice): Slo
   if (exclusive !== undefined && typedValue(wanted.options, exclusive) === undefined)
     options.push(resourceOption(exclusive.name, 'true'));
   const isWhole = min === max || (exclusive !== undefined && !isFixed);
-  const slots = isFixed ? plural(min, 'slot') : `the free slots of its host, at least ${min}`;
-  const notice = `the hosts differ in size, so each batch job takes ${slots} (--cpus sets a number)`;
+  const slots = isFixed ? plural(min, 'slot') : `all free slots on its host, but at least ${min}`;
+  const notice = `the hosts differ in size, so each batch job requests ${slots} (override with --cpus)`;
   return { options, min, instances, isWhole, ...(isWhole ? {} : { notice }) };
 };
 
@@ -261,11 +261,12 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
     refuseUsage(
-      `a batch job needs ${slots} CPUs, but ${lack}: name one, as in --batch-option="-pe NAME ${slots}"`,
+      `a batch job needs ${slots} CPUs, but ${lack}: ` +
+        `specify a parallel environment, as in --batch-option="-pe NAME ${slots}"`,
     );
   return {
     ...single,
-    notice: `each batch job takes one slot instead of a whole node, because ${lack}`,
+    notice: `each batch job requests one slot instead of a whole node, because ${lack}`,
   };
 };
 
@@ -280,12 +281,14 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] =
   if (typed !== undefined) {
     const value = typedValue(wanted.options, typed);
     if (Number(value) * shares < gpus - 0.01)
-      refuseOption(`-l ${gpu.name}=${value} gives fewer than ${plural(gpus, 'GPU')}`);
+      refuseOption(
+        `-l ${gpu.name}=${value} requests fewer than the required ${plural(gpus, 'GPU')}`,
+      );
     return [];
   }
   if (gpus % shares !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
-      `this site counts ${gpu.name} per slot, so ${plural(gpus, 'GPU')} cannot be used with ${min} slots: ` +
+      `this site counts ${gpu.name} per slot, so ${plural(gpus, 'GPU')} cannot be split evenly over ${min} slots: ` +
         `pass --cpus ${gpus}`,
     );
   // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that

@@ -91,7 +91,7 @@ const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> =>
     isStuck: true,
     remedy:
       'Submit again with another --partition, or with less --time, --cpus or --gpus. ' +
-      '`qalter -w v` with the id of a batch job gives the reason for each queue.',
+      'Run `qalter -w v JOB_ID` to see why each queue is unsuitable.',
   };
 };
 
@@ -115,7 +115,9 @@ export const fitsNoQueue = async (jobs: BatchJobs, id: string): Promise<boolean>
 const held = ({ xml }: QstatEntry): QueueWait => ({
   reason: 'held',
   isStuck: false,
-  ...(xml.includes('<predecessor_jobs') ? {} : { remedy: 'Release them with qrls.' }),
+  ...(xml.includes('<predecessor_jobs')
+    ? {}
+    : { remedy: 'Release the held batch jobs with qrls.' }),
 });
 
 /** A cache key for a job's resource request, so that identical requests are verified only once. */

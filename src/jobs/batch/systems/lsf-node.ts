@@ -106,7 +106,7 @@ export const wholeNode = async (
       options: [['-n', `${least}`]],
       notice:
         `warning: LSF reports no host with at least ${plural(least, 'slot')}, so each batch job ` +
-        'requests that many instead of a whole node; --cpus sets the number',
+        'requests that number of slots instead of a whole node; override with --cpus',
     };
   return { options: [['-n', [...new Set([slots[0], slots.at(-1)])].join()], ...exclusive] };
 };

@@ -36,7 +36,8 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   const maySpread = name === '-R' && /span *\[(?! *hosts *= *1 *\])/.test(value);
   if (name === '-t')
     refuseOption(
-      '-t is not supported: a batch job terminated at that time would be replaced; use `flockstep stop` to end the job',
+      '-t is not supported: flockstep would resubmit any batch job that LSF terminates at the deadline; ' +
+        'use `flockstep stop` to end the job',
     );
   if (UNSUPPORTED.test(name) || isArray || maySpread)
     refuseOption(
@@ -78,8 +79,8 @@ const memoryNotice = (
   bytes === undefined ||
   typed.some(([name, text = '']) => name === '-M' || (name === '-R' && /\bmem\b/.test(text)))
     ? undefined
-    : `warning: a batch job needs at least ${sizeText(bytes)} of memory, which is not requested because LSF sites ` +
-      'count it differently; pass -M or -R rusage[mem=…] in --batch-option';
+    : `warning: a batch job needs at least ${sizeText(bytes)} of memory, but flockstep does not request it, ` +
+      'because memory accounting varies between LSF sites; pass -M or -R rusage[mem=…] in --batch-option';
 
 const optional = (name: string, value: string | number | undefined): NativeOption[] =>
   value === undefined ? [] : [[name, `${value}`]];
@@ -116,7 +117,7 @@ export const planLsfAllocation: BatchSystem['plan'] = async (request) => {
     : { options: optional('-n', slots) };
   const gpuNotice =
     isWholeNode && gpus > 0 && !has('-gpu')
-      ? `warning: requesting only ${plural(gpus, 'GPU')} per node; --gpus sets the number`
+      ? `warning: requesting only ${plural(gpus, 'GPU')} per node; pass --gpus to request more`
       : undefined;
   const notices = [node.notice, gpuNotice, memoryNotice(request.wantedMemoryBytes, typed)];
   const notice = notices.filter((each) => each !== undefined).join('; ');

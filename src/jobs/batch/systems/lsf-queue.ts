@@ -66,7 +66,9 @@ const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await runLsfCommand(['bparams', '-a']).catch(onFailure([]));
   if (!lines.some((line) => /SECURE_JOB_INFO_LEVEL *= *[2-4]/.test(line))) return;
-  throw batchError('LSF may show batch jobs only to their owner (SECURE_JOB_INFO_LEVEL)');
+  throw batchError(
+    "cannot list another user's batch jobs: LSF may hide them (SECURE_JOB_INFO_LEVEL)",
+  );
 };
 
 export const readLsfQueue: BatchSystem['queue'] = async (jobs) => {

@@ -54,7 +54,7 @@ const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait 
   const letter = job.get('job_state');
   const holds = job.get('Hold_Types') ?? '';
   const awaited = dependenciesOf(job);
-  if (letter === 'W') return { reason: 'its start time has not come', isStuck: false };
+  if (letter === 'W') return { reason: 'start time not reached', isStuck: false };
   if (letter !== 'H')
     return {
       reason: comment.replace(/^(Not Running: |Job run at .*)/, ''),
@@ -63,7 +63,7 @@ const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait 
   // PBS never releases a job whose dependency was deleted before it started.
   if (awaited.length > 0 && !awaited.some(isLive))
     return {
-      reason: `held for ${awaited.join(', ')}, which has left the queue`,
+      reason: `held by a dependency on ${awaited.join(', ')}, which has left the queue`,
       isStuck: true,
       remedy: 'Submit again without that dependency.',
     };
@@ -74,7 +74,7 @@ const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait 
     return {
       reason: comment,
       isStuck: true,
-      remedy: 'Ask an operator why the nodes cannot start them, and submit again.',
+      remedy: 'Ask an operator why the nodes cannot start the batch jobs, then submit again.',
     };
   return { reason: holds === 'u' ? 'held by the user' : 'held by the site', isStuck: false };
 };

@@ -32,7 +32,9 @@ export const pairOf = (text: string): [string, string] => {
 export const parseChunk = (select: string): Map<string, string> => {
   const parts = select.replace(/^0*1(:|$)/, '').split(':');
   if (select.includes('+') || /^\d+$/.test(parts[0] ?? ''))
-    refuseOption(`select=${select} is not supported: each batch job has one chunk; use --nodes`);
+    refuseOption(
+      `select=${select} is not supported: each batch job must use one chunk; pass --nodes instead`,
+    );
   return new Map(parts.filter((part) => part !== '').map(pairOf));
 };
 

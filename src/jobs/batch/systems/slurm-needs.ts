@@ -160,7 +160,7 @@ export const withNeeds = async (
     ? []
     : await memoryRequests(all, request, cluster);
   const isCapped = isWholeNode(all) && others.length > 0 && first[0] !== '--mem=0';
-  const notice = `each batch job asks for ${first[0]}, which every node allows (--batch-option sets another amount)`;
+  const notice = `each batch job requests ${first[0]}, which fits on every node (override with --batch-option)`;
   return {
     options: withMemory(first),
     ...(others.length > 0 && { fallbacks: others.map(withMemory) }),

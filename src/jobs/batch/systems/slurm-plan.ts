@@ -42,7 +42,7 @@ export const planSlurmAllocation = async (request: AllocationRequest): Promise<A
   }
   const cluster = chosenCluster(more);
   if (cluster !== undefined && !/^(?=.{1,256}$)[\w.-]{1,40}(,[\w.-]{1,40})*$/.test(cluster))
-    refuseUsage(`${JSON.stringify(cluster)} is not a list of clusters`);
+    refuseUsage(`${JSON.stringify(cluster)} is not a valid comma-separated list of cluster names`);
   // In an sbatch file name pattern, a backslash cannot be escaped and disables %j. For such a path,
   // the script opens the log itself.
   const scriptOpensLog = logs.includes('\\');

@@ -26,7 +26,7 @@ type Kind = 'job' | 'partition' | 'person';
 const OTHER_PARTITION = 'or with another --partition; `sinfo --long` shows the limits.';
 const ASK_FOR_LESS =
   'Submit again with fewer resources per batch job (--cpus, --gpus, memory), or with another QOS or --account.';
-const RELEASE = '`scontrol release` with its id';
+const RELEASE = '`scontrol release JOB_ID`';
 
 const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[] = [
   [/^PartitionTimeLimit$/, 'partition', `Submit again with a shorter --time, ${OTHER_PARTITION}`],
@@ -79,12 +79,12 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^(JobHoldMaxRequeue$|BurstBufferOperation$|burst_buffer\/)|requeued held$|holding job\.$/,
     'job',
-    `Slurm holds a batch job that it could not launch. Submit again, or use ${RELEASE}.`,
+    `Slurm could not launch a batch job and put it on hold. Submit again, or use ${RELEASE}.`,
   ],
   [
     /^(JobHeldUser|job requeued in (held|special exit) state)$/,
     'person',
-    `A held batch job starts after ${RELEASE}.`,
+    `To release a held batch job, run ${RELEASE}.`,
   ],
   [/^JobHeldAdmin$/, 'person', 'Ask the administrators to release the held batch jobs.'],
   [
@@ -95,7 +95,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^(QOS|Assoc)Grp(Wall|\w+(?<!Run)Minutes)(Limit)?$/,
     'person',
-    'The budget does not cover the batch jobs. ' +
+    'The remaining Slurm usage budget is too small for the batch jobs. ' +
       'Ask for a larger budget, or submit again with a shorter --time or another --account.',
   ],
 ];

@@ -209,9 +209,9 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): P
     if (own.toLowerCase() === cluster) return;
   }
   await cancelOn(jobs, cluster, [number]);
-  const remedy = `--batch-option=--clusters=${cluster} chooses that cluster`;
+  const remedy = `to use that cluster, pass --batch-option=--clusters=${cluster}`;
   throw batchError(
-    `sbatch sent batch job ${number} to ${cluster}, so it was cancelled (${remedy})`,
+    `sbatch sent batch job ${number} to the unexpected cluster ${cluster}, so it was cancelled (${remedy})`,
   );
 };
 

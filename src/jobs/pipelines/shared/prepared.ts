@@ -133,7 +133,7 @@ export class PreparedShared {
       if (added !== null)
         this.run.warn(
           `${escapeRawBytes(join(given, added))} (${withText(name)}) was added during the run, ` +
-            'so the next run repeats every item; create such files first',
+            'so the next run repeats every item; to avoid this, create such files before starting the run',
         );
       const changed = await firstChanged(path, files);
       if (changed === null) return null;

@@ -331,7 +331,7 @@ function* readExecution(
 
 /** Returns the record, or the reason why the line is invalid. */
 export const parseRecord = (text: string | null): LogRecord | string => {
-  if (text === null) return 'longer than any record';
+  if (text === null) return 'too long to be a log record';
   const value = parseJson(text);
   if (value === undefined) return text === '' ? 'empty' : 'incomplete or invalid JSON';
   return LOG_RECORD.is(value) ? value : `malformed: ${LOG_RECORD.why()}`;

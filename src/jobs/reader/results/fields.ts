@@ -30,7 +30,8 @@ const tagged = (token: string): string =>
 
 const entriesOf = (object: TaggedObject): [string, Tagged][] =>
   Object.entries(object).map(([key, value]) => {
-    if (!key.startsWith('s')) throw new SyntaxError('a number is not a key');
+    if (!key.startsWith('s'))
+      throw new SyntaxError('a JSON object key must be a string, not a number');
     return [key.slice(1), value];
   });
 

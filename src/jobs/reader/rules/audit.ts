@@ -60,10 +60,11 @@ export const auditViews = (
       report('is the first view, but refers to a previous one');
     if (prior !== null && view.previous !== prior.digest)
       report(
-        `follows a view with digest ${view.previous || '(none)'}, but view ${number - 1} has a different digest`,
+        `expects the previous view to have digest ${view.previous || '(none)'}, ` +
+          `but view ${number - 1} has a different digest`,
       );
     else if (prior !== null && view.epoch !== prior.epoch)
-      report(`belongs to epoch ${view.epoch}, but view ${number - 1} does not`);
+      report(`belongs to epoch ${view.epoch}, but view ${number - 1} belongs to a different epoch`);
     else if (prior !== null && problem === null) {
       const wrong = validateViewTransition(prior, view);
       if (wrong !== null) report(wrong);
@@ -188,7 +189,7 @@ export class ShardAudit {
     do while (this.state.number < this.files.highest(this.state.segment)) if (!this.step()) return;
     while (
       this.skipToSnapshot(
-        'covers transactions that are missing, but no later snapshot replaces them',
+        'is a ledger snapshot whose transactions are missing, and no later snapshot replaces them',
       )
     );
     const broken = checkState(this.state);
@@ -204,9 +205,9 @@ export const validateResult = (
 ): string | null => {
   const { item, state, sha256 } = known;
   if (result.item !== item) return `belongs to item ${result.item}`;
-  if (state === undefined) return 'is published, but its item is not in the ledger';
+  if (state === undefined) return 'is a stored result, but its item is not in the ledger';
   if (state.record === '')
-    return `is published, but the ledger records its item as ${state.phase} without a result`;
+    return `is a stored result, but the ledger records its item as ${state.phase} without a result`;
   if (state.record !== sha256) return `is not the result recorded in the ledger`;
   if (result.token !== state.grants)
     return `has token ${result.token}, but the ledger records token ${state.grants}`;

@@ -40,7 +40,7 @@ import { visitCurrent, findReusable, type StoredItem } from './current-items.ts'
  */
 const FILES_REMEMBERED = 1024;
 
-/** Null if the job has no input files. */
+/** Null if the job has no input files, or if its output directory cannot be found. */
 const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins | null> => {
   const { roots } = await readSources(ports, view.epoch);
   const { output } = locateJob(directory.root);

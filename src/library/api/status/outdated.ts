@@ -60,11 +60,11 @@ const remarksOn = (plan: JobPlan): string[] => {
   const line = readStoredLine(directory, view.epoch)?.line;
   return [
     ...(line !== undefined && readsPipe(line.text)
-      ? ['Its input list came from a pipe, and was not compared.']
+      ? ['The input list came from a pipe, so it could not be checked for changes.']
       : []),
     ...(plan.hasAllResults || reusesResults(plan)
       ? [
-          'The job has results for its current inputs, but later steps get them only after its next run.',
+          'The job has results for its current inputs, but you must run it again before later steps can use them.',
         ]
       : []),
   ];

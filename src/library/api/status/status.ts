@@ -75,7 +75,9 @@ const outdatedIn = async (
   if (!isSmall && items.done + items.failed === 0) return [];
   if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
   if (items.items > QUICK_PLAN.itemsMax)
-    return ['not compared: The job is large. `flockstep why` shows whether results are outdated.'];
+    return [
+      'not compared: The job is too large for a quick check. `flockstep why` shows whether results are outdated.',
+    ];
   const { readOutdatedTexts } = await import('./outdated.ts');
   return readOutdatedTexts(job, output, QUICK_PLAN);
 };

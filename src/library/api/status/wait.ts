@@ -38,7 +38,7 @@ const POLL_MS = 500;
  */
 const CONFIRM_MS = 3_000;
 
-const RESUME_HINT = '`flockstep resume` requests new nodes';
+const RESUME_HINT = 'run `flockstep resume` to request new nodes';
 
 interface WaitOutcome {
   readonly exitCode: number;
@@ -72,7 +72,7 @@ const outcomeOfJob = ({ state, items, abort, epoch, group }: Status): WaitOutcom
   if (epoch === null) return failure('E_DIRECTORY', 'no job has started in this directory');
   if (abort !== null) return failure(abort.code, abort.text);
   if (group?.interrupted === true)
-    return failure('E_INTERRUPTED', 'no member is alive, and their programs had not finished');
+    return failure('E_INTERRUPTED', 'all members stopped before their programs finished');
   return failure('E_INTERRUPTED', 'work is left, but no master is alive');
 };
 
@@ -150,7 +150,10 @@ const outcomeOfSubmission = async (
     if (hasOnly(submission))
       return { exitCode: end.exitCode, error: null, isFinal: true, isRestricted: true };
     if (await hasWorkAfter(submission, end, status))
-      return failure('E_INTERRUPTED', `work arrived after the last allocation; ${RESUME_HINT}`);
+      return failure(
+        'E_INTERRUPTED',
+        `work was added after the last allocation ended; ${RESUME_HINT}`,
+      );
     return {
       exitCode: isDone && status.items.failed > 0 ? 1 : end.exitCode,
       error: null,
@@ -175,7 +178,10 @@ const outcomeOfSubmission = async (
   if (allocations.isDeferred === true) {
     if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
-      ...failure('E_EARLIER_UNFINISHED', `this step has no nodes: ${lastEnd}`),
+      ...failure(
+        'E_EARLIER_UNFINISHED',
+        `no batch job is queued or running for this step: ${lastEnd}`,
+      ),
       confirmMs: MISSING_MS,
     };
   }

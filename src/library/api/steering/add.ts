@@ -50,7 +50,8 @@ const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'the command uses {#}, but the job has not numbered all its own inputs yet, so the request had no effect',
+      'the command uses {#}, so items cannot be added until the job has numbered its original inputs; ' +
+        'the request had no effect',
     );
 };
 
@@ -155,12 +156,15 @@ export const addItems = async (
     refuseUsage('this job takes its items from an earlier step (--from): add them there');
   if (step !== null)
     refuseUsage(
-      'this job uses --with or --name: add the items to its inputs, and run its command line again',
+      'this job uses --with or --name, so `add` is not supported: ' +
+        'add the items to its inputs, then repeat the original command',
     );
   const stored = new StoredLogs();
   const target = await targetOf(steerable, stored);
   if (host !== null && target.command.includes(RESIDENT_MARK))
-    refuseUsage('the items of this job are Python calls: add them in its script');
+    refuseUsage(
+      'the items of this job are Python calls: add them in the Python script that runs the job',
+    );
   const inputs = host === null ? null : await findInputs(target, host, steerable.notify);
   if (inputs !== null) await checkFilesWithValues(steerable, inputs);
   const predicted = predictAdd(target.selector, inputs?.items ?? null, retryFailed);

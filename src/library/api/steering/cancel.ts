@@ -38,7 +38,7 @@ const MASTER_STARTED_MEANWHILE =
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
   'cancelled-running': 'is cancelled, and its command is being terminated',
-  'cancelled-waiting': 'is cancelled; it was waiting',
+  'cancelled-waiting': 'is cancelled; it was waiting to run',
   'cancelled-before': 'was already cancelled',
   done: 'is not cancelled: it is done',
   failed: 'is not cancelled: it has already failed',
@@ -119,7 +119,7 @@ const checkUnique = (names: ReadonlySet<string>, results: Iterable<ItemResult>):
     const other = seen.get(name);
     if (other !== undefined)
       rejectAmbiguousQuery(
-        `${JSON.stringify(printable(name))} until a master has started`,
+        `${JSON.stringify(printable(name))} (they cannot be told apart until a master has started)`,
         [other, result].map(({ origin }) => origin ?? name),
       );
     seen.set(name, result);
@@ -191,7 +191,7 @@ export const cancelItems = async (
   const { record, confirmation, found } = await (queued === null
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));
-  const nobody = `${queued === null ? NO_MASTER : NO_MASTER_STARTED}; this applies to the stored job`;
+  const nobody = `${queued === null ? NO_MASTER : NO_MASTER_STARTED}; the request was applied to the job on disk`;
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);

@@ -48,7 +48,7 @@ const updateBatchJobs = async (
   const { submitted, cancelled, trouble } = await reconcile(submission, options);
   await invalidateQueueCache(submission);
   const failed = (await submission.isPaused())
-    ? `waiting batch jobs may be left, and will exit as soon as they start: ${trouble?.message}`
+    ? `some queued batch jobs may not have been cancelled (they will exit as soon as they start): ${trouble?.message}`
     : `not all nodes could be requested: ${trouble?.message}; ${RETRY_HINT}`;
   const lines = [
     ...(cancelled === 0 ? [] : [`${plural(cancelled, 'waiting batch job')} cancelled`]),

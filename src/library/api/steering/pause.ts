@@ -26,17 +26,19 @@ interface Situation {
 
 const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): string => {
   if (!isLive && hasNodes && paused && changed)
-    return 'the job is paused: it requests no nodes until `flockstep resume`';
+    return 'the job is paused: no nodes will be requested until you run `flockstep resume`';
   if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
-  const queued = paused ? 'start no command until `flockstep resume`' : 'are not paused';
+  const queued = paused
+    ? 'will not start commands until you run `flockstep resume`'
+    : 'are not paused';
   if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${queued}`;
   if (!isLive && paused)
-    return `${NO_MASTER}; the next run starts no command until \`flockstep resume\``;
+    return `${NO_MASTER}; the next run will not start commands until you run \`flockstep resume\``;
   if (!isLive)
-    return `${NO_MASTER}; the job is not paused${changed ? ' any more' : ''}, and waits for the next run`;
+    return `${NO_MASTER}; the job is not paused${changed ? ' any more' : ''} and will continue when you run it again`;
   if (!paused) return changed ? 'the job is resumed' : 'the job was not paused';
   return changed
-    ? 'the job is paused: running commands finish, and none starts until `flockstep resume`'
+    ? 'the job is paused: running commands will finish, but no new ones will start until you run `flockstep resume`'
     : 'the job was already paused';
 };
 

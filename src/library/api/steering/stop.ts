@@ -21,14 +21,14 @@ import {
 import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
-  'a master has been silent for --member-ttl; ' +
+  'a master has written no heartbeat within --member-ttl; ' +
   'if it is hung rather than dead, its commands may run until it wakes up and stops';
 const RESUMES = 'repeat the original command to resume';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
   if (trouble !== null) return [];
   if (isSilent === true && (now || !isLive)) return [SILENT];
-  if (!isLive) return [`${NO_MASTER}, so nothing runs`];
+  if (!isLive) return [`${NO_MASTER}, so nothing is running`];
   if (!now) return ['the job stops once its running commands have finished; --now terminates them'];
   return hasEnded === true
     ? [`the job has stopped; ${RESUMES}`]

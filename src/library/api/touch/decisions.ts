@@ -91,7 +91,7 @@ export class TouchDecisions {
     this.records = job && new OutputRecords(directory, job.epoch);
   }
 
-  /** Decides what to do with one item. Returns null if its result is up to date or was freed. */
+  /** Decides what to do with one item. Returns null if its result is up to date, or if `gc` removed its files. */
   async decide(
     item: string,
     state: ItemState,
@@ -124,7 +124,9 @@ export class TouchDecisions {
       if (conflict && 'refusal' in conflict) return leave(conflict.refusal);
       if (hasFailed) continue;
       if (conflict?.wasAttempted === true || (await this.records?.read(path)) !== undefined)
-        return leave(`${escapeRawBytes(path)} is from another version of the input, or a failure`);
+        return leave(
+          `${escapeRawBytes(path)} was left by a failed attempt or another version of the input`,
+        );
     }
     const reason = hasFailed ? 'it has failed, but its output exists' : 'its output exists';
     return { action: 'adopt', reason, values, made };
@@ -139,7 +141,8 @@ export class TouchDecisions {
     const { item, state } = predecessor ?? own;
     const result =
       predecessor?.result ?? (await (this.attempts ??= this.readAttempts(job))).get(item);
-    if (result === undefined) return leave('its attempt was not recorded');
+    if (result === undefined)
+      return leave('the job has no record of the attempt that produced its result');
     this.results ??= new ResultRecords(this.output);
     const attempt = { epoch: job.epoch, item, token: state.grants };
     const record =
@@ -177,7 +180,9 @@ export class TouchDecisions {
   ): LeaveDecision | null {
     for (const { template, path } of this.pathsOf({ ...values, out: '{out}' }))
       if (made.some((each) => each.template === template && resolve(each.name) !== resolve(path)))
-        return leave(`it now declares ${escapeRawBytes(path)}, which its result does not have`);
+        return leave(
+          `its --makes path is now ${escapeRawBytes(path)}, which is not part of its stored result`,
+        );
     const targets = wasStarted(state) ? targetsOfAll([values], this.wordsOf) : [];
     const replaced = targets.find(({ isDeclared, isReplaced }) => isReplaced && !isDeclared);
     return replaced

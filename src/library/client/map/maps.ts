@@ -191,7 +191,7 @@ export class Maps {
       const isEnd = hasCode(refusal, 'E_INTERRUPTED');
       if (!isEnd || !this.open.has(map)) throw refusal;
       const { error } = await this.ended;
-      const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job is over' };
+      const { code, message } = error ?? { code: 'E_INTERRUPTED', message: 'the job has ended' };
       throw new FlockstepError(knownCode(code), `map ${map.number} is unfinished: ${message}`);
     }
   }

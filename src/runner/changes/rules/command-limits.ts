@@ -27,7 +27,7 @@ interface FinishedAttempt {
 }
 
 const TEXT_OF = { timeout: formatCompactDuration, memory: sizeText };
-const NOUN_OF = { timeout: 'limit', memory: 'memory limit' };
+const NOUN_OF = { timeout: 'time limit', memory: 'memory limit' };
 
 const limitOf = ({ resources = {} }: AttemptResult, name: LimitName): number | undefined =>
   name === 'timeout' ? resources.timeoutMs : resources.memoryBytes;
@@ -53,7 +53,7 @@ const mismatchAtLimit = (
   const before = limitOf(result, name) ?? result.durationMs;
   const now = current[name] ?? before;
   if (now === 0 || now > before || (isDone && now < before))
-    return `its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
+    return `it was killed in an earlier run, when its ${NOUN_OF[name]} was ${TEXT_OF[name](before)}`;
   // The remaining question is whether `--accept-exit` now treats a kill at this limit differently.
   // That is irrelevant if the item failed for another reason, such as a missing `--makes` path.
   if (accepts(current.acceptExit, name) === isDone || (!isDone && failure !== name)) return null;

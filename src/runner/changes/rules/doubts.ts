@@ -13,13 +13,15 @@ import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
   [
     doubted.length > 0 &&
-      `in doubt: ${fewNames(doubted)} changed while a command ran; if that is output, declare it ` +
-        `with --makes, and if it was edited, repeat ${line} with --rerun all`,
+      `in doubt: ${fewNames(doubted)} changed while a command ran, so results may be outdated; ` +
+        `if the command writes it, declare it ` +
+        `with --makes; if you edited it, repeat ${line} with --rerun all`,
     unlisted.length > 0 &&
       `not compared: flockstep does not look inside ${fewNames(unlisted)}, which has more than ` +
-        `${DIRECTORY_NAMES_MAX} entries or too many changes; pass input to --with, and output to --makes`,
+        `${DIRECTORY_NAMES_MAX} entries or too many changes to track; ` +
+        `pass it to --with if the command reads it, or to --makes if the command writes it`,
     gone.length > 0 &&
-      `missing or a dangling link: ${fewNames(gone)}; the results computed from it are kept`,
+      `missing or a dangling link: ${fewNames(gone)}; existing results that depend on this path are still reused`,
   ].filter((text) => text !== false);
 
 /** Collects the paths to warn about for the results in the current selection. */

@@ -6,38 +6,49 @@ import { fewNames } from '../../../base/strings/words.ts';
 
 const NOT_COMPARED = {
   'working-directory':
-    'the command runs in or below it; name the files that the command reads, or pass them to --with',
-  'job-directory': 'it belongs to a job; pass it to --with or --from',
-  'public-directory': 'anybody may write to it; name the files that the command reads',
-  'large-directory': 'it has too many names; pass it to --with',
-  'special-file': 'it is a pipe, a device or a file of the kernel',
+    'it is or contains the working directory; to detect changes to the files that the command reads, ' +
+    'list them in the command or pass them to --with',
+  'job-directory':
+    'it belongs to a flockstep job; to detect changes in it, pass it to --with or --from',
+  'public-directory':
+    'the directory is world-writable; to detect changes to the files that the command reads, list them in the command',
+  'large-directory':
+    'the directory has too many entries; to detect changes in it, pass it to --with',
+  'special-file': 'it is a pipe, a device or a virtual file such as those in /proc',
   prefix:
-    'the command line contains only the beginning of the name; pass such files, or their directory, to --with',
-  wildcard: 'it has a wildcard; pass its directory to --with',
-  expanded: 'the script computes the name; pass the file to --with',
-  searched: 'the program comes from PATH and differs from item to item; pass its path as the value',
+    'the command line contains only a prefix of these file names; ' +
+    'to detect changes, pass the files, or their directory, to --with',
+  wildcard:
+    'it has a wildcard; to detect changes to the matching files, pass their directory to --with',
+  expanded: 'the script builds this path at run time; to detect changes, pass the file to --with',
+  searched:
+    'each item names its own program, which is looked up in PATH; ' +
+    'to detect changes, specify each program by its path',
   'like-output':
-    'it has a name that an item could write; move it or the output to another directory',
-  unrecorded: 'the results have no record of it; --rerun all creates one',
+    'its name matches the pattern of the output files, so it may be output; ' +
+    'to detect changes, keep input and output in separate directories',
+  unrecorded:
+    'the results have no record of its earlier contents; to detect future changes, run once with --rerun all',
 } as const;
 
 const SETUP_NOT_COMPARED =
   'not compared: the programs that --setup provides or rebuilds; ' +
-  'a run with --rerun changed compares them after the setup';
+  'pass --rerun changed to run the setup first and then check them for changes';
 
 const COMPARED = {
   input: "it is the item's input",
   program: 'it is a program',
-  shared: '--with names it',
+  shared: 'it was passed to --with',
   file: 'it is a file',
   edited: 'it is a file that was edited during or after its command',
   directory: 'it is a directory',
-  absent: 'it is absent, and has changed if it appears',
+  absent: 'it does not exist; creating it will count as a change',
 } as const;
 
 const OUTPUT = {
   declared: '--makes declares it',
-  common: '--makes declares it without a placeholder, so no item is lost without it',
+  common:
+    '--makes declares it without a placeholder, so all items share it, and deleting it causes no reruns',
   written: 'the script writes it',
   created: 'a command created or filled it',
 } as const;

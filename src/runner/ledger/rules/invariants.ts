@@ -20,7 +20,7 @@ const checkItem = (state: ShardState, id: string, item: ItemState): string | nul
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
     return `${id} is ${item.phase} but has a result record`;
   if (item.retains === true && state.items.lastResult(id) === undefined)
-    return `${id} retains a result that it never had`;
+    return `${id} is marked as having an earlier result, but never produced one`;
   if (item.phase === 'leased' && !state.members.has(item.owner))
     return `${id} is leased by ${item.owner}, who is not a member of view ${state.view}`;
   return null;
@@ -36,7 +36,7 @@ export const checkState = (state: ShardState): string | null => {
     if (broken !== null) return broken;
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
-    if (index?.has(id) === false) return `${id} is missing from ${item.phase}`;
+    if (index?.has(id) === false) return `${id} is missing from the index of ${item.phase} items`;
     if (isEarlierResult(item, state.selection)) earlier++;
   }
   for (const name of INDEXES) {
@@ -47,8 +47,8 @@ export const checkState = (state: ShardState): string | null => {
   if (earlier !== state.earlier)
     return `${state.earlier} results are counted outside the selection, expected ${earlier}`;
   if ((state.number === 0) !== (state.last === ''))
-    return 'the transaction number does not match the last digest';
+    return 'the transaction count is inconsistent with the checksum of the last transaction';
   if ((state.number === 0) !== (state.view === 0))
-    return 'the transaction number does not match the view';
+    return 'the transaction count is inconsistent with the recorded view (member list)';
   return null;
 };

@@ -382,15 +382,20 @@ export const applyTransaction = (
   if (transaction.epoch !== state.epoch) return invalid('it belongs to a different epoch');
   if (transaction.shard !== state.shard) return invalid('it belongs to a different shard');
   if (transaction.number !== state.number + 1) return invalid('its number is out of sequence');
-  if (transaction.previous !== state.last) return invalid('it does not follow its predecessor');
+  if (transaction.previous !== state.last)
+    return invalid(
+      'it does not follow its predecessor (the checksum of the previous transaction differs)',
+    );
   if (transaction.view < state.view)
-    return invalid('its view is older than the current view of the shard');
+    return invalid('it was written under an older view (member list) than the shard already has');
   const [first, ...others] = transaction.operations;
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
-    return invalid('it must start with a view operation if and only if the view is new');
+    return invalid('it changes the view (member list) without recording the change, or vice versa');
   if (others.some((operation) => operation.kind === 'view'))
-    return invalid('a view operation is not the first operation');
+    return invalid(
+      'it records a change of view (member list) after other operations instead of first',
+    );
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
     return invalid('it has more operations after switching to a new ledger segment');
@@ -400,7 +405,7 @@ export const applyTransaction = (
   const draft = isPrepared ? prepared : new Draft(state, transaction.incarnation);
   if (!isPrepared && first?.kind === 'view') draft.enterView(first);
   if (!needsNoMember(transaction) && !draft.actor.members.has(transaction.incarnation))
-    return invalid('its writer is not a member of the view');
+    return invalid('it was written by a master that was not a member of the view');
   for (const [index, operation] of transaction.operations.entries()) {
     if (operation.kind === 'view' || operation.kind === 'roll') continue;
     if (isOnItem(operation) && shardOf(operation.item, state.shards) !== state.shard)

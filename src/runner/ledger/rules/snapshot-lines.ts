@@ -74,7 +74,7 @@ const parseItem = ({ items }: ParsedLines, text: string): string | null => {
   if (line === undefined) return 'a line is invalid JSON';
   if (!SNAPSHOT_ITEM.is(line)) return `a line is malformed: ${SNAPSHOT_ITEM.why()}`;
   const { item, ...state } = line;
-  if (items.has(item)) return `it names ${item} twice`;
+  if (items.has(item)) return `it lists item ${item} twice`;
   items.set(item, state);
   return null;
 };
@@ -82,7 +82,7 @@ const parseItem = ({ items }: ParsedLines, text: string): string | null => {
 const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string | null => {
   const count = (rows?.length ?? 0) / rowBytesOf(hasRecords);
   if (rows === null || count === 0 || !Number.isInteger(count))
-    return 'a line of done items is incomplete';
+    return 'a line that lists done items is incomplete';
   parsed.done.push({ rows, hasRecords });
   parsed.doneRows += count;
   return null;
@@ -96,7 +96,7 @@ export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): st
   }
   if (tag !== 'p') return parseDone(parsed, { rows: bytes, hasRecords: tag === 't' });
   const pack = Pack.decode(bytes);
-  if (pack === null) return 'a line of packed items is incomplete';
+  if (pack === null) return 'a line that lists items in compact form is incomplete';
   parsed.packs.push(pack);
   return null;
 };

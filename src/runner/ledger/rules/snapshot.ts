@@ -216,8 +216,8 @@ export function* decodeSnapshot(
   const state = emptyShard(shardId.epoch, shardId.shard, shardId.shards);
   yield* applySnapshot(state, parsed);
   const kept = packs.reduce((sum, { count }) => sum + count, items.size);
-  if (state.items.notDone !== kept) return refuse('it names a packed item twice');
-  if (state.items.done.count !== doneRows) return refuse('it names a done item twice');
+  if (state.items.notDone !== kept) return refuse('its compact item list contains a duplicate');
+  if (state.items.done.count !== doneRows) return refuse('it lists a done item twice');
   if (kept !== header.kept || doneRows !== header.done)
     return refuse('its item count does not match its header');
   return { ok: true, state, header };
@@ -230,7 +230,7 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
     if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
   if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
-    return 'the members differ';
+    return 'the member lists differ';
   for (const [item, state] of one.items) {
     const found = other.items.get(item);
     if (found === undefined) return `item ${item} is missing`;

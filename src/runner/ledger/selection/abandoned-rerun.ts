@@ -69,8 +69,8 @@ export const countUnreplacedResults = (
       else hasOthers = true;
     }
   const text =
-    `this run keeps ${plural(count, 'result')} that the last --rerun all has not replaced; ` +
-    '--rerun all runs every item again';
+    `the last --rerun all did not finish, so this run keeps ${plural(count, 'result')} from before it; ` +
+    'to run every item again, pass --rerun all';
   return { count, hasOthers, text: count > reported ? text : null };
 };
 

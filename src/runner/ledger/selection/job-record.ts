@@ -73,7 +73,7 @@ export const warnOfUnusedIdentity = (
     log.warn(
       ABOUT_OPTION,
       '--once-per-content has no effect on a job that started without it; ' +
-        '`flockstep gc --retire` or another --output starts a new job',
+        'to start a new job, run `flockstep gc --retire` or use a different --output',
     );
 };
 
@@ -102,7 +102,8 @@ export const ensureJobRecord = async (
   const opened = openRecord(outcome.outcome === 'created' ? bytes : outcome.bytes, JOB);
   if (!opened.ok) throw damagedRecord(directory, path, opened.reason);
   const job = opened.value;
-  if (job.epoch !== epoch) throw damagedRecord(directory, path, `it belongs to epoch ${job.epoch}`);
+  if (job.epoch !== epoch)
+    throw damagedRecord(directory, path, `it belongs to a different job (epoch ${job.epoch})`);
   if (shards !== null && job.shards !== shards)
     throw new FlockstepError(
       'E_RENDEZVOUS',

@@ -49,7 +49,9 @@ export const checkContinued = ({ selection, isIncomplete }: JobSelection): void 
   const why = isIncomplete
     ? 'the last run ended before it had listed all its inputs'
     : 'no run has recorded the inputs of this job';
-  refuseUsage(`input options are required because ${why}: pass the input options of that run`);
+  refuseUsage(
+    `input options are required because ${why}: pass the input options that you used last time`,
+  );
 };
 
 /**

@@ -32,10 +32,7 @@ export const releaseShardLock = async (
     await lock.close();
   } catch (error) {
     ignoreFailure(error);
-    ports.log.warn(
-      { shard, error: messageOf(error) },
-      'a lock file of the job could not be closed',
-    );
+    ports.log.warn({ shard, error: messageOf(error) }, 'cannot close a ledger lock file');
   }
 };
 
@@ -87,7 +84,7 @@ export const acquireShardLock = async (
       const seconds = lockTimeoutMs / 1000;
       ports.log.info(
         { isLockHeld: true, path },
-        `another process held a lock of the job for ${seconds} s; continuing without it`,
+        `another process held a ledger lock for ${seconds} s; continuing without the lock`,
       );
       break;
     }

@@ -30,7 +30,7 @@ import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 const MISSING_TRANSACTION = 'it is missing, although a later transaction or a peer refers to it';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
-  'restore the correct file from a backup (the last transaction of a shard can be moved away instead: ' +
+  'restore the correct file from a backup (or, if it is the last transaction of its shard, move it away; ' +
   'the work that it recorded is then repeated)';
 
 const READ_PAUSE_MS_MAX = 100;

@@ -88,7 +88,7 @@ export class Snapshots {
       const expected = { epoch, shard: this.#shard, shards };
       const restored = await this.inSlices(decodeSnapshot(bytes, expected));
       if (restored.ok && restored.header.number === snapshotNumber(name)) return restored.state;
-      reason = restored.ok ? 'its number does not match its name' : restored.reason;
+      reason = restored.ok ? 'its sequence number does not match its file name' : restored.reason;
     } catch (error) {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
@@ -97,7 +97,7 @@ export class Snapshots {
       throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
     const fields = { path: ports.directory.hostPath(path), reason };
-    ports.log.warn(fields, 'a snapshot of the job is damaged; an older one is used');
+    ports.log.warn(fields, 'a snapshot of the job is damaged; falling back to an older one');
     return null;
   }
 

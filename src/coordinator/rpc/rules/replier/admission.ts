@@ -169,9 +169,9 @@ const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): 
   if (problem !== null) return bodyRefused(state, addressee, bodyWith(call.steps, problem));
   const run = beginRun(state, addressee, admitted.principal, call.steps, null);
   const step = nextStep(state, run, nowMs);
-  check(step === null, 'a control step is decided at once');
+  check(step === null, 'a request to open or close a call session must complete synchronously');
   const answer = finish(state, run, nowMs);
-  check(answer !== null, 'an opening has no session that could be gone');
+  check(answer !== null, 'a call outside a session must always produce a reply');
   return answer;
 };
 
@@ -216,14 +216,14 @@ const replay = (
   decision: Extract<SlotDecision, { kind: 'replay' | 'uncached' }>,
 ): AdmissionDecision => {
   if (isApplyingFor(state, admitted.addressee.name))
-    return { kind: 'silent', reason: 'its effect is being applied' };
+    return { kind: 'silent', reason: 'the effect of the call is still being applied' };
   state.counters.replayed += 1;
   const steps = admitted.call.steps.slice(1);
   const body =
     decision.kind === 'replay'
       ? parseReplyBody(decision.body)
       : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
-  check(body !== null, 'a cached body is valid');
+  check(body !== null, 'a cached reply must have a valid body');
   const answer = replied(state, admitted.addressee, address, body);
   return { kind: 'answer', answer, isCached: decision.kind === 'replay' };
 };
@@ -247,7 +247,7 @@ const admitInSession = (
     case 'refused':
       return refused(decision.status);
     case 'running':
-      return { kind: 'silent', reason: 'it is being executed' };
+      return { kind: 'silent', reason: 'the call is still running' };
     case 'in-doubt':
       return answerWith(inDoubt(state, addressee, header));
     case 'replay':
@@ -324,20 +324,21 @@ const admitMail = (
   const call = parseIncomingCall(arrival.mail);
   if (call === null) {
     const saved = salvage(arrival.mail.text);
-    if (saved === null) return noise(state, 'a record of another kind');
+    if (saved === null) return noise(state, 'the file does not contain a call');
     const addressee = { from: arrival.from, name: arrival.name, ...saved };
     // The file may still be being written, so `mayGrow` asks the replier to wait before it refuses.
     return answerWith({ ...acceptedWith(state, addressee, ACCEPT.GARBAGE_ARGS), mayGrow: true });
   }
-  if (call.epoch !== state.rules.epoch) return noise(state, 'a call of another job');
-  if (call.to !== state.rules.endpoint) return noise(state, 'a call to another endpoint');
+  if (call.epoch !== state.rules.epoch) return noise(state, 'the call belongs to a different job');
+  if (call.to !== state.rules.endpoint)
+    return noise(state, 'the call is addressed to a different process');
   return admitCall(state, arrival, mailName, call, nowMs);
 };
 
 /** Decides what to do with one incoming message that claims to be a call to this replier. */
 export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): AdmissionDecision => {
   const mailName = parseMailName(arrival.name);
-  if (mailName === null) return noise(state, 'not a name of mail');
+  if (mailName === null) return noise(state, 'the name is not a valid call file name');
   const admission = admitMail(state, arrival, mailName, nowMs);
   if (admission.kind !== 'answer' || admission.answer.as === 'reply') return admission;
   if (allowRefusal(state, mailName, admission.answer)) return admission;

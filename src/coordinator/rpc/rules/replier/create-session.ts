@@ -202,12 +202,12 @@ export const createSession = (
   if (decision.kind === 'refused') return statusOnly(step, decision.status);
   if (decision.kind === 'replay') {
     const cached = parseReplyBody(decision.body)?.results[0];
-    check(cached !== undefined, 'a cached result of create-session is valid');
+    check(cached !== undefined, 'the cached reply to a create-session request must be valid');
     return withoutChanges(cached);
   }
   check(
     decision.kind === 'new',
-    'creation is decided at once: never running, uncached or in doubt',
+    'a create-session request must complete synchronously and have its reply cached',
   );
   // DELAY neither advances the slot nor is cached, so the same request may be sent again.
   if (state.isDelaying) return statusOnly(step, STATUS.DELAY);

@@ -268,8 +268,8 @@ export const finish = (
  * If the slot was durably marked as running, returns the changes that undo that.
  */
 export const abandon = (state: ReplierState, run: RequestRun): readonly CallTableChange[] => {
-  check(!run.isOutside, 'a run that began an outside step is never abandoned');
-  check(!run.isDeciding, 'a run that has changed the table is never abandoned');
+  check(!run.isOutside, 'a call must not be restarted once it may have had external side effects');
+  check(!run.isDeciding, 'a call must not be restarted once it has changed journaled state');
   if (run.address === null || isGone(state, run)) return [];
   release(state, run);
   if (run.before === null) return [];

@@ -203,7 +203,7 @@ class JournalReplay {
         // A snapshot supersedes all earlier lines, including damaged ones.
         const { life } = item.value;
         if (life >= this.options.life)
-          return `line ${item.line} is from a later journal generation (${life})`;
+          return `line ${item.line} was written by a process that opened the journal later (generation ${life})`;
         this.table = tableOf(item.value, this.options.life);
         this.position = { number: item.value.number, scope: EMPTY_SCOPE };
         return null;
@@ -249,7 +249,7 @@ class JournalReplay {
 
   private lose(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
-      return `${where} is damaged and had changed the state of ${scope.procedures.join(', ')}`;
+      return `${where} is damaged; it recorded a change to the state of ${scope.procedures.join(', ')}`;
     for (const session of scope.sessions) this.lostSessions.add(session);
     for (const client of scope.clients) this.lostClients.add(client);
     return null;

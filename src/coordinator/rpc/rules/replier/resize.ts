@@ -109,7 +109,7 @@ export const grantSlots = (
   wanted: number,
   leaving: readonly string[],
 ): { readonly count: number; readonly changes: readonly CallTableChange[] } => {
-  check(wanted >= 1, 'a session has at least one slot');
+  check(wanted >= 1, 'a session must allow at least one call at a time');
   const free = state.rules.slotBudget - slotsInUse(state, leaving);
   if (free >= wanted) return { count: wanted, changes: [] };
   const others = [...state.table.sessions.values()].filter(

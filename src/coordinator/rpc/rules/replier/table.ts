@@ -129,7 +129,10 @@ const putSession = (table: CallTable, record: SessionRecord): void => {
     table.sessions.set(record.session, { record, slots });
     return;
   }
-  check(before.slots.length === record.limits.slots, 'negotiated slots stay as they are');
+  check(
+    before.slots.length === record.limits.slots,
+    'the negotiated limit on concurrent calls must not change',
+  );
   before.record = record;
 };
 
@@ -137,7 +140,10 @@ const putSlot = (table: CallTable, change: Extract<CallTableChange, { kind: 'slo
   const entry = table.sessions.get(change.session);
   // The session may have been destroyed by force while the request ran.
   if (entry === undefined) return;
-  check(change.slot < entry.slots.length, 'a slot that was granted');
+  check(
+    change.slot < entry.slots.length,
+    'the slot number of a call must be within the session limit',
+  );
   const before = entry.slots[change.slot]?.body ?? '';
   table.cachedBytes += Buffer.byteLength(change.record.body) - Buffer.byteLength(before);
   entry.slots[change.slot] = change.record;

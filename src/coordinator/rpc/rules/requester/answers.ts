@@ -62,7 +62,7 @@ const takeBody = (work: Transition, out: Outstanding, body: ReplyBody): void => 
   const last = body.results.at(-1);
   if (last?.status === STATUS.DELAY) return delayRemainingSteps(work, call, body);
   if (last?.status === STATUS.RETRY_UNCACHED_REP)
-    return settleUnknown(work, out, 'executed, but its reply was not kept', true);
+    return settleUnknown(work, out, 'the call was executed, but its reply was not saved', true);
   const results = [...call.results, ...body.results];
   work.settle(call, { kind: 'replied', body: { status: body.status, results } });
 };
@@ -79,15 +79,16 @@ const takeOk = (work: Transition, out: Outstanding, reply: UnsealedReply): void 
   // If the probe used up the sequence id, the original call can never be executed.
   if (isOfHeader) refuse(work, out, 'SEQ_MISORDERED');
   else takeBody(work, out, body);
-  if (reply.header?.dead === true) drain(work, 'the peer answers retries only');
+  if (reply.header?.dead === true)
+    drain(work, 'the called process accepts no new calls in this session');
 };
 
 /** Handles SEQ_MISORDERED by sending one probe. Never guesses another sequence id [P-225]. */
 const takeMisordered = (work: Transition, out: Outstanding): void => {
   if (out.call !== null && !out.wasProbed) return probeSequence(work, out);
-  settleUnknown(work, out, 'the peer expects another sequence id for this call');
+  settleUnknown(work, out, 'the called process expected a different sequence number for this call');
   release(work, out, true);
-  drain(work, 'the peer expects other sequence ids');
+  drain(work, 'the caller and the called process disagree on call sequence numbers');
 };
 
 const takeFalseRetry = (work: Transition, out: Outstanding): void => {
@@ -96,7 +97,7 @@ const takeFalseRetry = (work: Transition, out: Outstanding): void => {
   release(work, out, true);
   work.count('flagged');
   refuse(work, out, 'SEQ_FALSE_RETRY');
-  drain(work, 'the peer has other work under this sequence id');
+  drain(work, 'the called process already received a different call with the same sequence number');
 };
 
 /**
@@ -120,7 +121,7 @@ const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHead
     case STATUS.DEADSESSION:
       release(work, out, false);
       refuse(work, out, 'DEADSESSION');
-      return drain(work, 'the session is dead');
+      return drain(work, 'the called process has closed the session to new calls');
     case STATUS.SEQ_MISORDERED:
       return takeMisordered(work, out);
     case STATUS.SEQ_FALSE_RETRY:
@@ -178,7 +179,7 @@ const takeSlot = (work: Transition, out: Outstanding, reply: UnsealedReply): voi
   if (match === 'other-call') {
     work.count('ignored');
     work.count('flagged');
-    return drain(work, 'an answer to another call has this sequence id');
+    return drain(work, 'received a reply to a different call with the same sequence number');
   }
   if (reply.life > work.state.life) work.set({ life: reply.life });
   const refusal = rpcRefusal(reply);

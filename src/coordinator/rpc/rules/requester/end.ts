@@ -39,7 +39,7 @@ export const dropSession = (work: Transition, text: string): void => {
 };
 
 export const loseSession = (work: Transition, status: string, text: string): void => {
-  dropSession(work, `the session is lost: ${text}`);
+  dropSession(work, `lost the session with the called process: ${text}`);
   noteAttempt(work, status, text);
 };
 
@@ -49,6 +49,6 @@ export const endDrained = (work: Transition): void => {
   if (session === null || session.draining === null) return;
   const isOut = session.slots.some(({ out }) => out !== null && !out.abandoned);
   if (isOut && work.now < session.drainUntil) return;
-  dropSession(work, `the session was given up: ${session.draining}`);
+  dropSession(work, `the caller closed its session: ${session.draining}`);
   destroySession(work, session.id);
 };

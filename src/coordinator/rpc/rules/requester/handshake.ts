@@ -103,7 +103,11 @@ const failHandshake = (work: Transition, status: string, text: string): void => 
 export const noteAttempt = (work: Transition, status: string, text: string): void => {
   const attempts = work.state.attempts + 1;
   if (attempts > work.config.timing.attemptsMax)
-    return failHandshake(work, status, `no session after ${attempts - 1} attempts: ${text}`);
+    return failHandshake(
+      work,
+      status,
+      `could not open a call session after ${attempts - 1} attempts: ${text}`,
+    );
   // Two failures are normal after the peer has lost its state (first the session is unknown, then
   // the client), so they need no backoff.
   work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
@@ -125,7 +129,7 @@ const takeExchanged = (work: Transition, status: number, result: unknown): void 
   // The peer has already created a session for this client id, but the next CREATE_SESSION sequence
   // id is unknown here. Register as a new client instead.
   work.freshVerifier();
-  noteAttempt(work, 'CLID_INUSE', 'the peer already has this client registered');
+  noteAttempt(work, 'CLID_INUSE', 'this caller is already registered with the called process');
 };
 
 const fail = (work: Transition, status: number): void => {
@@ -163,7 +167,7 @@ const startSession = (work: Transition, result: ResultCreateSession): void => {
 
 const takeCreated = (work: Transition, status: number, result: unknown): void => {
   const { client } = work.state;
-  check(client !== null, 'a client that asked for a session');
+  check(client !== null, 'a caller must be registered before it requests a session');
   if (status === STATUS.STALE_CLIENTID) {
     work.set({ client: null });
     return noteAttempt(work, statusName(status), headerText(status));

@@ -108,9 +108,9 @@ const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
   if (line.session !== fold.record?.session) return null;
   const text = JSON.stringify(line.call);
   const opened = parseSealedCall(text);
-  if (!opened.ok) return `posted call: ${opened.reason}`;
+  if (!opened.ok) return `invalid record of a sent call: ${opened.reason}`;
   const used = fold.sequences[line.slot];
-  if (used === undefined) return 'the call uses a session slot that was never granted';
+  if (used === undefined) return 'the slot number of the call exceeds the limit of its session';
   const before = fold.out.get(line.slot)?.sequence;
   // If this call has the sequence id after that of the slot's outstanding call, the earlier call
   // must have finished, even though its `settled` line is missing.
@@ -175,6 +175,6 @@ export const recoverOutbox = (
     record.to !== config.peer ||
     record.sequences.length !== record.limits.slots
   )
-    return fresh('the outbox belongs to a different caller or recipient');
+    return fresh('the journal of outgoing calls belongs to a different caller or recipient');
   return { kind: 'session', record, sequences: fold.sequences, out: [...fold.out.values()] };
 };

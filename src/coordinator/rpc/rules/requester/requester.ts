@@ -53,7 +53,7 @@ const enqueueCall = (work: Transition, event: Extract<RequesterEvent, { kind: 'c
     return work.settle(event, {
       kind: 'refused',
       status: 'CLOSED',
-      text: 'this requester is closed',
+      text: 'the call was not sent because the caller has shut down',
     });
   const { id, steps, guarded, cacheThis, deadlineAt } = event;
   const call = { id, steps, guarded, cacheThis, deadlineAt };
@@ -81,7 +81,7 @@ const passDeadlines = (work: Transition): void => {
   const sent = outstandingIn(work.state).map((out) => (out.abandoned ? null : out.call));
   for (const call of [...sent, ...delayed, ...(queueDeadlineAt <= work.now ? queue : [])])
     if (call !== null && call.deadlineAt <= work.now)
-      giveUp(work, call.id, 'DEADLINE', 'the deadline has passed');
+      giveUp(work, call.id, 'DEADLINE', 'the deadline passed before a reply arrived');
   if (queueDeadlineAt <= work.now)
     work.set({
       queueDeadlineAt: Math.min(Infinity, ...work.state.queue.map((call) => call.deadlineAt)),
@@ -114,9 +114,9 @@ const takeConflict = (work: Transition, name: string): void => {
 
 const close = (work: Transition): void => {
   work.set({ closed: true });
-  failWaiters(work, 'CLOSED', 'this requester was closed');
+  failWaiters(work, 'CLOSED', 'the caller shut down before a reply arrived');
   for (const out of outstandingIn(work.state)) {
-    abandon(work, out, 'this requester was closed');
+    abandon(work, out, 'the caller shut down before a reply arrived');
     // If calls are journaled in an outbox, leave this one posted for the next process to resume.
     if (!work.config.durable) work.withdraw(out.name);
   }
@@ -144,7 +144,12 @@ const dispatch = (work: Transition): void => {
     work.state.queue = queue.slice(1);
     const tooBig = sendNew(work, free, call);
     if (tooBig !== null)
-      settleUnexecuted(work, call, tooBig, `the session does not allow it: ${tooBig}`);
+      settleUnexecuted(
+        work,
+        call,
+        tooBig,
+        `the call exceeds a size limit of the called process: ${tooBig}`,
+      );
   }
 };
 
@@ -153,7 +158,8 @@ const proceed = (work: Transition): void => {
   if (work.state.closed) return;
   const { session } = work.state;
   if (session !== null && session.draining === null) {
-    if (isAbandonedByHalf(session)) drain(work, 'abandoned calls hold half of its slots');
+    if (isAbandonedByHalf(session))
+      drain(work, 'too many cancelled or timed-out calls are still unanswered');
     else {
       dispatch(work);
       return reportLimits(work);

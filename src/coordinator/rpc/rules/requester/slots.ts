@@ -112,7 +112,7 @@ export const sendNew = (
 ): string | null => {
   const { session } = work;
   const slot = session.slots[index];
-  check(slot?.out === null, 'a free slot');
+  check(slot?.out === null, 'a new call must use a free slot');
   const address = { session: session.id, slot: index, sequence: successor(slot.sequence) };
   const steps = call?.steps ?? [];
   const sealed = work.seal([headerStep(session, address, call?.cacheThis), ...steps]);
@@ -174,7 +174,10 @@ export const probeSequence = (work: Transition, out: Outstanding): void => {
 
 /** Resends the original call after a probe has found its sequence id already used. */
 export const returnToCall = (work: Transition, out: Outstanding): void => {
-  check(out.original !== null, 'the slot is being probed');
+  check(
+    out.original !== null,
+    'the original call must be retained while its sequence number is checked',
+  );
   work.withdraw(out.name);
   send(work, { ...out, ...out.original, original: null, retryAt: work.backOff(0) });
 };

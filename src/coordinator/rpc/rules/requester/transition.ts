@@ -45,7 +45,7 @@ export class Transition {
    * outstanding request.
    */
   get session(): RequesterSession {
-    check(this.state.session !== null, 'the requester has a session');
+    check(this.state.session !== null, 'the caller must have an open session');
     return this.state.session;
   }
 
