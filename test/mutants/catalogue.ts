@@ -4,6 +4,8 @@
  * Each entry depends on exact source text, so add one only for a protocol rule or a guard against
  * data loss.
  */
+import type { Tag } from '../support/tags.ts';
+
 export interface Mutant {
   /** Describes the wrong behaviour. */
   readonly name: string;
@@ -23,7 +25,7 @@ export interface Mutant {
    * Runs only the tests with this tag, both here and in `.ci/run`. Each listed file must have such
    * a test.
    */
-  readonly tag?: '@mutants';
+  readonly tag?: Exclude<Tag, '@gate'>;
 }
 
 export const MUTANTS: readonly Mutant[] = [
@@ -321,7 +323,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await fsyncDescriptor(descriptor, String(path));',
     replacement: '',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'content-is-committed-before-its-name-is-synced',
@@ -329,7 +331,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '    );\n    await this.#contentNames.sync();',
     replacement: '    );',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'result-of-another-version-is-replaced',
@@ -345,7 +347,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '    this.noteName(path);\n',
     replacement: '',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'long-output-of-a-failure-is-dropped',
@@ -361,7 +363,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'noteName(attempt);\n    await this.#directories.sync();',
     replacement: 'noteName(attempt);',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'content-of-a-released-stage-gets-no-durable-name',
@@ -369,7 +371,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'files to `files/`.\n    await this.#contentNames.sync();',
     replacement: 'files to `files/`.',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-upgraded',
   },
   {
     name: 'record-is-visible-with-unsynced-data',
@@ -377,7 +379,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await withSyncSlot(() => fsyncDescriptor(descriptor, path));',
     replacement: '',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'large-record-is-committed-before-its-data-is-synced',
@@ -385,7 +387,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: '{ durable: true, isOwn: true }',
     replacement: '{ durable: false, isOwn: true }',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'item-fails-before-its-record-name-is-synced',
@@ -393,7 +395,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'failures.sync();\n    await this.#directories.sync();',
     replacement: 'failures.sync();',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-failed',
   },
   {
     name: 'item-fails-before-its-table-is-synced',
@@ -401,7 +403,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.#tables?.failures.sync();',
     replacement: '',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-failures-table',
   },
   {
     name: 'item-is-done-before-its-table-is-synced',
@@ -409,7 +411,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: "if (!isFaultInjected('no-table-sync')) await this.#tables?.results.sync();",
     replacement: '',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-failures-table',
   },
   {
     name: 'superseded-record-is-not-synced-away',
@@ -417,7 +419,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'if (hadResult || hadFailure) await this.#directories.sync();',
     replacement: 'void [hadResult, hadFailure];',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-hushed',
   },
   {
     name: 'item-is-done-before-its-record-name-is-synced',
@@ -425,7 +427,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'too.\n    await this.#directories.sync();',
     replacement: 'too.',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-upgraded',
   },
   {
     name: 'copy-is-committed-before-its-data-is-synced',
@@ -433,7 +435,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await withSyncSlot(() => fsyncDescriptor(writer, target));',
     replacement: ';',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-two',
   },
   {
     name: 'existing-content-is-trusted-without-a-sync',
@@ -441,7 +443,7 @@ export const MUTANTS: readonly Mutant[] = [
     text: 'await this.#files.syncFile(target, { hashes: false });',
     replacement: ';',
     tests: ['fault/losses'],
-    tag: '@mutants',
+    tag: '@mutants-upgraded',
   },
   {
     name: 'flat-file-gets-no-durable-name',

@@ -59,12 +59,6 @@ export const runTestFile = async (
     });
     // Kill leftover processes, which would keep the test's output pipes open.
     child.once('exit', () => killProcessesUsing(temporary));
-    // One failure decides the result, so the remaining tests need not run.
-    let printed = '';
-    child.stdout.on('data', (chunk) => {
-      printed += String(chunk);
-      if (FIRST_FAILURE.test(printed)) child.kill('SIGKILL');
-    });
     const { status, stdout, stderr } = await capture(child).ended;
     const failure = FIRST_FAILURE.exec(stdout);
     if (failure !== null) return { cause: `"${failure[2]}"`, details: failure[0] };
