@@ -229,7 +229,7 @@ test('unrelated file names are ignored when numbering views, and a view must mat
   const view = previousView('r', 'gone')?.view;
   assert.ok(view);
   assert.equal(validateView(view, 3), null);
-  assert.match(validateView(view, 4) ?? '', /named 4/);
+  assert.match(validateView(view, 4) ?? '', /indicates view 4/);
   const twice = { ...view, members: [...view.members, { ...view.members[0], rank: 1 }] } as View;
   assert.match(validateView(twice, 3) ?? '', /twice/);
 });

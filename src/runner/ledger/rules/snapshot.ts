@@ -230,7 +230,7 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
     if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
   if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
-    return 'the member lists differ';
+    return 'the members differ';
   for (const [item, state] of one.items) {
     const found = other.items.get(item);
     if (found === undefined) return `item ${item} is missing`;
