@@ -115,7 +115,7 @@ const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): strin
   return seen === crashes + hangs
     ? []
     : [
-        `count:      ${seen} in total; \`flockstep status\` counts only saved inputs that still fail: ${kept}`,
+        `count:      ${seen} failures in total; \`flockstep status\` counts only saved inputs that still fail: ${kept}`,
       ];
 };
 

@@ -170,12 +170,12 @@ const callMetrics = ({ figures: { calls } }: MetricsFacts): readonly Metric[] =>
   return [
     {
       name: 'flockstep_calls_resent_total',
-      help: 'Number of remote calls that this process resent because no reply arrived.',
+      help: 'Number of times that this process resent a remote call because no reply arrived.',
       samples: one(calls.resent),
     },
     {
       name: 'flockstep_replies_from_cache_total',
-      help: 'Number of duplicate remote calls that this process answered from its reply cache.',
+      help: 'Number of times that this process resent a cached reply to a remote call.',
       samples: one(calls.replayed),
     },
     {

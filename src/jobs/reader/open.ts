@@ -266,7 +266,7 @@ export const findJob = async (dir: string | RealDirectory): Promise<JobReader | 
 
 /**
  * Returns `job`, or throws E_DIRECTORY if it is null or has no ledger. `wanted` completes the
- * message, as in "DIR holds no job, so no status".
+ * message, as in "DIR holds no job, so its status cannot be read".
  */
 export const requireJob = (job: JobReader | null, dir: string, wanted: string): JobReader => {
   if (job?.hasLedger() === true) return job;

@@ -37,7 +37,7 @@ const devices = (min: 0 | 1): ValueKind<number> => {
   return {
     placeholder: 'N',
     accepts: `${whole.accepts}, or a fraction of one such as 0.5 or 1/3`,
-    range: `${whole.range}, or a fraction from ${DEVICE_FRACTION_MIN}`,
+    range: `${whole.range}, or a fraction between ${DEVICE_FRACTION_MIN} and 1`,
     read: (value) => {
       const [text, above, below = 1] = /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];
       const part = text === undefined ? 0 : Number(above) / Number(below);

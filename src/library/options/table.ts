@@ -579,7 +579,7 @@ export const COMMANDS: readonly CommandSpec[] = [
       Checks the mount options and times each operation that masters need, in a temporary directory
       inside DIR. It cannot test locking between hosts: use \`qualify\` for that.
 
-      Exit status: 0 suitable for several hosts; 1 suitable, with warnings; 65 not suitable for
+      Exit status: 0 suitable for several hosts; 1 suitable, with caveats; 65 not suitable for
       several hosts; 69 unusable.`),
     flags: ['peer-dir', 'probe-timeout', 'json'],
     schema: 'flockstep-doctor-v1',

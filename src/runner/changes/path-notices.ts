@@ -121,7 +121,7 @@ export const changedOutputText = (names: readonly string[]): string | null => {
   if (shown.length === 0) return null;
   return (
     `these paths changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}: ` +
-    'they look like output, so they are not compared to detect outdated results, and a rerun overwrites them; ' +
-    'declare output with --makes, and pass input to --with'
+    'they look like output, so a rerun overwrites them. ' +
+    'Use --makes if they are output, or --with if they are input'
   );
 };

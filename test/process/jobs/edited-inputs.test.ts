@@ -69,7 +69,7 @@ test("editing a table row outdates only that row's result", async (context) => {
   const { stderr } = await shell.expect(0, ...line);
   assert.match(stderr, /keeping 1 old result .*all 2 items done; 1 ran this time/s);
   assert.deepEqual(await outdatedIn(shell, 'a'), []);
-  assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /kept|this time/);
+  assert.doesNotMatch((await shell.expect(0, ...line)).stderr, /keeping|kept|this time/);
 });
 
 test('a deleted line outdates no result, but an edited one does', async (context) => {

@@ -176,8 +176,8 @@ test('an item owns its --makes path across runs, unless an edited table row take
   );
   await fit(3, ' --name {sample}');
   assert.match((await fit(4, ' --name {sample}')).stderr, /created for different values of ann/);
-  assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwritten/);
-  assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwritten/);
+  assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwriting/);
+  assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwriting/);
 });
 
 test('--clean removes neither the input nor the output of another item', async (context) => {

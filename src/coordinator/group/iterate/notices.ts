@@ -59,7 +59,7 @@ export const restartNotice = (own: Identity, records: readonly Iteration[]): str
   const isEdit = parts.every((part) => part === 'first' || part === 'step');
   if (!isEdit || round === 0 || own.caller === undefined) return notice;
   const advice = parts.includes('first')
-    ? `pass the original first state, apply your change inside the step function, and set ${OPTION}`
+    ? `pass the former first state, apply your change inside the step function, and set ${OPTION}`
     : `stop this run before it reaches that round, then run it again with ${OPTION}`;
   return `${notice}; to resume from the state of round ${round} instead, ${advice}`;
 };

@@ -92,9 +92,7 @@ export class NamedLocks {
   async acquire(lock: AgentRequestOf<'lock'>, wait: OperationWait): Promise<number> {
     const { id, name, deadlineMs, inside = [] } = lock;
     if (this.requests.has(id))
-      refuseUsage(
-        `request id ${id} cannot be reused until the lock ` + `that it requested is released`,
-      );
+      refuseUsage(`request id ${id} cannot be reused until the lock that it requested is released`);
     if (inside.some((outer) => this.holdings.get(outer)?.name === name))
       refuseUsage(
         `${describeLock(name)} was requested by code that already holds it; locks are not reentrant`,

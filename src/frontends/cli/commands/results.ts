@@ -250,9 +250,7 @@ export const results = async (parsed: Parsed): Promise<number> => {
   const { job, queued, list } = await openResults(dirs);
   const isPartial = job !== null && values.current === true && (await hasUnlistedInputs(job));
   if (isPartial)
-    printWarning(
-      'the last run has not finished listing its inputs, so --current may omit some results',
-    );
+    printWarning('the last run has not listed all its inputs, so --current may omit results');
   const records = new ResultRecords(dirs.output);
   if (values.export !== undefined) {
     const rows = { alsoOpen: openItemsOfExport, retained: !wantsOnlyFailed(values) };

@@ -73,7 +73,7 @@ export const warnOfUnusedIdentity = (
     log.warn(
       ABOUT_OPTION,
       '--once-per-content has no effect on a job that started without it; ' +
-        'to start a new job, run `flockstep gc --retire` or use a different --output',
+        'to start a new job, run `flockstep gc --retire --yes` or use a different --output',
     );
 };
 
