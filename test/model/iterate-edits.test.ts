@@ -63,7 +63,7 @@ test('iterate resumes a restarted computation that has overtaken the old one, an
     await rerun(trial, addB, 2);
     for (const rounds of [2, 3]) {
       assert.equal(await rerun(trial, addB, rounds, { compareCode: false }), 'b'.repeat(rounds));
-      assert.match(trial.notices.splice(0).join(), /this step .*\(round 2\), and not .* round 1;/);
+      assert.match(trial.notices.splice(0).join(), /this step .*\(round 2\), not .* round 1;/);
     }
     await rerun(trial, addB, 4, { compareCode: false });
     assert.deepEqual(trial.notices, ['the computation resumes from the stored state of round 3']);
@@ -81,7 +81,7 @@ test('iterate reports which fields of the initial state have changed', () =>
     }
     assert.match(
       notices.join(),
-      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*original first/,
+      /\(`a` differs, `c` is new, `b` was removed\).*round 1.*former first/,
     );
   }));
 

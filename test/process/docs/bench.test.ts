@@ -184,7 +184,7 @@ test('an unknown benchmark name is rejected with a one-line list of the valid na
     assert.equal(code, 2);
     assert.equal(
       stderr,
-      'bench: there is no part control; there are items, files, server, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, iterate, mpi, operations, renewal\n',
+      'bench: there is no part control; there are items, files, server, readers, space, idle, busy, python, resume, pipeline, open, done, unchanged, group, iterate, mpi, operations, renewal\n',
     );
     return true;
   });

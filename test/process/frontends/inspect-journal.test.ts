@@ -88,7 +88,7 @@ describe('inspect on RPC journals', () => {
       lines.map((line, at) => (at === index ? line.replace('"done"', '"free"') : line));
     const lost = await lookedAt(context, segment(context, damage(1)));
     assert.equal(lost.exitCode, 1);
-    assert.match(lost.findings.join(), /line 2\b.*session 0{31}1/);
+    assert.match(lost.findings.join(), /line 2\b.*sessions lost.*0{31}1/);
     golden(context, lost.findings.join('; '));
     const gone = await lookedAt(
       context,

@@ -137,7 +137,7 @@ test('an option that has no effect produces one warning, and the command continu
   await named('run --dry-run --output out --shards 1 -- echo ::: a', /refused.*--shards 4/);
   await named(`run --dry-run --output out --epoch ${'0'.repeat(64)} -- echo ::: a`, /--epoch/);
   symlinkSync('out', join(path, 'latest'));
-  await named('run --dry-run --output latest -- echo ::: a', /refused.*symbolic link/);
+  await named('run --dry-run --output latest -- echo ::: a', /fail to start.*symbolic link/);
   rmSync(join(path, 'out/.flockstep'), { recursive: true });
   await named('results out --current', /--current has no effect/);
   for (let run = 0; run < 2; run += 1)

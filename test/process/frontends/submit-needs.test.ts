@@ -115,7 +115,15 @@ test("status, why and wait report another user's batch jobs as unknown when Slur
   writeFileSync(join(root, 'bin/scontrol'), '#!/bin/sh\necho "PrivateData = jobs"\n');
   writeFileSync(
     join(root, 'other.cjs'),
-    'const uid = process.getuid(); process.getuid = () => uid + 1;',
+    `const uid = process.getuid();
+    process.getuid = () => uid + 1;
+    // \`why\` reads the job in a child process, from which flockstep removes preloaded modules.
+    const { prototype } = require('node:child_process').ChildProcess;
+    const { spawn } = prototype;
+    prototype.spawn = function (options) {
+      if (options.file === process.execPath) options.args.splice(1, 0, '--require', __filename);
+      return spawn.call(this, options);
+    };`,
   );
   const asOther = 'NODE_OPTIONS="--require ./other.cjs" flockstep';
   const untilSaid = 'until grep -qs PrivateData waited; do sleep 0.1; done';

@@ -305,7 +305,7 @@ test('a paused job rejects a submit with a different command, and resume request
   await call('flockstep pause');
   assert.match(
     (await call('flockstep submit -- echo ::: a', 69)).stderr,
-    /a paused job with other/,
+    /a paused job with different/,
   );
   run('mv flockstep-out kept');
   await call('flockstep resume kept');

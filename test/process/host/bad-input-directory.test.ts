@@ -70,7 +70,12 @@ test(
       for (const each of [fixture.output, directoryOf(fixture)]) chownSync(each, NOBODY, NOBODY);
       chownSync(path, 0, 0);
       chmodSync(path, 0o755);
-      assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /belongs to another user \(uid 0, we/);
+      assertRefused(
+        asNobody(fixture),
+        'E_DIRECTORY',
+        path,
+        /belongs to another user \(uid 0; yours/,
+      );
       chownSync(path, NOBODY, NOBODY);
       chmodSync(path, 0o500);
       assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /change its mode/);
