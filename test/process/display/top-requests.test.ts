@@ -110,8 +110,8 @@ test(
         `top ${each.toFixed(1)} requests a second (${(later.calls / seconds).toFixed(1)} calls)`,
     );
     // Four of these requests refresh the name cache for the job's two directories
-    // (host/fs/name-cache.ts).
-    assert.ok(once.requests - once.polls <= 41, 'status');
+    // (host/fs/name-cache.ts). One resolves the output directory at startup, to size the thread pool.
+    assert.ok(once.requests - once.polls <= 42, 'status');
     // `status` polls until it sees a heartbeat. It polls only root for the first second, and then
     // all masters.
     const watched = watchedSeconds < 1 ? 1 : MASTERS;
