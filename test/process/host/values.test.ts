@@ -108,7 +108,7 @@ test('--dry-run prints the first commands and creates no files', async (t) => {
   const many = Array.from({ length: 1000 }, (_, at) => String(at));
   const combined = await dry('--', 'echo', ':::', ...many, ':::', ...many);
   assert.match(combined.stdout, /^echo 0 0\necho 0 1\n/);
-  assert.match(combined.stderr, /1000000 items, of which/);
+  assert.match(combined.stderr, /1000000 items \(showing/);
   assert.deepEqual(readdirSync(path), before);
 });
 

@@ -165,7 +165,7 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
   const why =
     left === 0
       ? 'it has not listed all its inputs'
-      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; use --all to list unfinished items`;
+      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; use --all to list the rest`;
   await printNotice(`the job is unfinished: ${why}`);
 };
 
