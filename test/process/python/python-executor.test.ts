@@ -32,6 +32,7 @@ const SUITES = [
 ];
 /** The name of a Python test cannot contain a tag, so the tags are listed here. */
 const TAGS: Readonly<Record<string, Tag>> = {
+  a_file_corrected_between_two_calls_is_kept: '@gate',
   scripts_give_the_results_of_a_plain_loop: '@gate',
   copied_modules_and_classes_of_one_name_differ_by_content: '@gate',
   a_library_and_a_directory_that_cannot_be_watched_are_named_once: '@gate',

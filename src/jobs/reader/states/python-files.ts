@@ -44,6 +44,7 @@ import { outcomeFieldsOf } from '../../store/pickles.ts';
 import { ResultRecords } from '../../store/records.ts';
 import { BoundedMap } from '../../../base/async/bounded-map.ts';
 import { forEachConcurrently } from '../../../base/async/concurrency.ts';
+import { parseInlineResult } from '../../../base/records/result.ts';
 
 const COMPARISONS_REMEMBERED = 4096;
 /**
@@ -189,9 +190,11 @@ const outputsIn = (fields: OutcomeFields): UsedFile[] =>
  */
 const isMade = ([, stamp]: UsedFile): boolean => stamp === 'absent';
 
+type EndedPhase = 'committing' | 'done' | 'failed';
+
 function* entriesOf(
   items: ShardState['items'],
-  status: 'done' | 'failed',
+  status: EndedPhase,
   only?: readonly string[],
 ): ItemEntries {
   if (only === undefined) yield* status === 'done' ? items.doneWhere() : items.started();
@@ -273,7 +276,8 @@ export class PythonFiles {
   private async readWriters(started: readonly string[]): Promise<Iterable<DoneCall>> {
     const only = this.writingCalls && started;
     const calls = this.writingCalls ?? new Map<string, DoneCall>();
-    for (const status of ['done', 'failed'] as const)
+    // A script receives a result as soon as it is committed, before the ledger lists it as done.
+    for (const status of ['committing', 'done', 'failed'] as const)
       for (const call of this.endedCalls(status, only)) {
         await yieldIfDue();
         if (call.fields.written !== undefined) calls.set(call.item, call);
@@ -315,15 +319,22 @@ export class PythonFiles {
     return edited;
   }
 
-  *endedCalls(status: 'done' | 'failed' = 'done', only?: readonly string[]): Generator<DoneCall> {
+  *endedCalls(status: EndedPhase = 'done', only?: readonly string[]): Generator<DoneCall> {
     const records = new ResultRecords(this.output);
     for (const { epoch, items } of this.states())
-      for (const [item, { phase, grants: token, selection = 0 }] of entriesOf(items, status, only))
+      for (const [item, { phase, grants: token, selection = 0, sealed }] of entriesOf(
+        items,
+        status,
+        only,
+      ))
         try {
           if (phase !== status) continue;
           const attempt = { epoch, item, token };
+          const inline = sealed === undefined ? null : parseInlineResult(sealed);
           const record =
-            status === 'done' ? records.ofFinished(attempt) : records.ofAttempt(attempt, status);
+            status === 'done'
+              ? records.ofFinished(attempt)
+              : (inline ?? records.ofAttempt(attempt, status === 'failed' ? 'failed' : 'done'));
           const fields = outcomeFieldsOf(record, this.output);
           if (fields !== null) yield { item, token, selection, fields };
         } catch (error) {
