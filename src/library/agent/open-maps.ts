@@ -76,7 +76,7 @@ export class OpenMaps {
       closed: new AbortController(),
       isAwaited: false,
     };
-    if (open.followed !== undefined) refuseUsage(`map ${map} accepts no calls after map-wait`);
+    if (open.followed !== undefined) refuseUsage(`cannot add calls to map ${map} after map-wait`);
     this.maps.set(map, open);
     open.calls.push(...calls);
     for (const { item } of calls) open.items.add(item);

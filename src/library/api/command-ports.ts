@@ -45,8 +45,8 @@ const killGraceOf = (
   if (fittingMs < killGraceMs)
     log.warn(
       {},
-      `--shutdown-grace is too long for the time limit: ` +
-        `commands get ${formatCompactDuration(fittingMs)} to exit after SIGTERM`,
+      `--shutdown-grace is too long for the time limit of the run, ` +
+        `so commands get only ${formatCompactDuration(fittingMs)} to exit after SIGTERM`,
     );
   return { killGraceMs: fittingMs };
 };

@@ -222,7 +222,8 @@ export const fileCorpusOptions = async (
     log.warn(
       {},
       'with --watch, {//} and {.} are relative to the input directory; ' +
-        'to refer to a file next to the input, prefix the input directory, as in DIRECTORY/{.}',
+        'to refer to a file next to the input, put that directory before the placeholder, ' +
+        'as in DIRECTORY/{.}',
     );
   return {
     directory,

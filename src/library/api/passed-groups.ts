@@ -23,7 +23,8 @@ import { isExpectedFailure, onFailure } from '../../base/errors/expected-failure
 const SCRIPT_BYTES_MAX = 64 * 1024;
 
 const LITERAL_GROUPS_WARNING =
-  '::: and the values after it are passed to the command literally, because an earlier run of this job did so; ' +
+  '::: and the values after it are passed to the command literally, ' +
+  'as they were in an earlier run of this job; ' +
   'to run the command once for each value, use a different --output';
 
 const hasRunWithLiteralGroups = async (
@@ -70,7 +71,9 @@ export const resolveValueGroups = async (
   // The script is either the first word, or the second after an interpreter.
   for (const word of command.slice(0, 2))
     if (await wrapsParallel(word).catch(onFailure(false))) {
-      const text = `${word} seems to start GNU parallel, but flockstep handles ::: itself and runs it once per value`;
+      const text =
+        `${word} seems to start GNU parallel, ` +
+        'but flockstep handles ::: itself and runs the command once per value';
       return { parsed, warnings: [`${text}; ${HOW_TO_PASS}`] };
     }
   return { parsed, warnings: [] };

@@ -74,7 +74,8 @@ export const openCheckedValues = async (
     const isRegular = checks && (await values?.check());
     if (checks && isRegular === false && watch === true)
       refuseUsage(
-        '--watch requires the list or table to be a regular file, because every master may read it',
+        '--watch requires the list or table to be a regular file, ' +
+          'because any master may need to read it',
       );
     return values;
   }

@@ -179,8 +179,8 @@ const requirePlainJson = (what: string, value: unknown): unknown => {
   const unsupported = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
   if (unsupported !== undefined)
     refuseUsage(
-      `the ${what} of a procedure is stored as JSON, and cannot have typed arrays, NaN, infinities ` +
-        `or a bigint: ${describePath(unsupported.path)} is one`,
+      `the ${what} of a procedure is stored as JSON, so ${describePath(unsupported.path)} ` +
+        'cannot be a typed array, NaN, an infinity or a bigint',
     );
   return json;
 };

@@ -36,7 +36,7 @@ const devices = (min: 0 | 1): ValueKind<number> => {
   const whole = integer('N', min, 64);
   return {
     placeholder: 'N',
-    accepts: `${whole.accepts}, or a fraction of one such as 0.5 or 1/3`,
+    accepts: `${whole.accepts}, or a fraction such as 0.5 or 1/3`,
     range: `${whole.range}, or a fraction between ${DEVICE_FRACTION_MIN} and 1`,
     read: (value) => {
       const [text, above, below = 1] = /^(0?\.\d+|\d+(?=\/))(?:\/(\d+))?$/.exec(value) ?? [];

@@ -301,8 +301,9 @@ const RESULTS = {
   ),
   'max-output': flag(
     bytes(),
-    'size limit for each of a command’s stored stdout and stderr; longer output is truncated to ' +
-      'this size, followed by a marker line and the end of the output; for {out}, see --max-out-bytes',
+    'size limit for a command’s stored stdout, and separately for its stderr; longer output is ' +
+      'cut at this size, then a marker line and the end of the output are appended; ' +
+      'for {out}, see --max-out-bytes',
     {
       option: 'outputBytesMax',
       fallback: `${MASTER_DEFAULTS.outputBytesMax / 2 ** 20}M`,
@@ -411,7 +412,7 @@ const RESOURCES = {
   ),
   'max-interruptions': flag(
     integer('N', 0, 1_000_000),
-    'fail an item after it has run N times for an entire batch job (or --max-time) without finishing; ' +
+    'fail an item once it has outlasted an entire batch job (or --max-time) N times; ' +
       `0 = never (default: ${MASTER_DEFAULTS.maxInterruptions})`,
     { option: 'maxInterruptions', notForAgent },
   ),
@@ -484,7 +485,7 @@ const MASTERS = {
     { option: 'memberTtlMs', fallback: String(MASTER_DEFAULTS.memberTtlMs / 1000) },
   ),
   steal: toggle(
-    'has no effect: a master always releases items that it cannot start soon to other masters',
+    'has no effect: items that a master cannot start soon are always released to the others',
     {
       notForAgent,
       notForwarded,
@@ -593,7 +594,7 @@ const OUTPUT = {
     notForAgent,
   }),
   quiet: toggle(
-    'print errors only: refused inputs, changed files, failed items, what ended the run',
+    'print errors only: refused inputs, changed files, failed items and why the run ended',
     {
       notForwarded,
     },

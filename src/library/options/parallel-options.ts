@@ -10,7 +10,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   ['-a --arg-file --argfile', '--each-line FILE treats each line as an item'],
   [
     '-C --colsep --col-sep --csv',
-    '--table FILE splits lines at commas, semicolons, tabs or bars; ' +
+    '--table FILE splits lines at commas, semicolons, tabs or vertical bars; ' +
       'with --no-header, the values are {1}, {2} and so on',
   ],
   ['--skip-first-line', '--table FILE takes the first line as the names of the columns'],

@@ -73,7 +73,7 @@ const readValue = (name: FlagName, source: string, raw: string): unknown => {
   if (spec.anyBytes !== true) requireUtf8(source, raw);
   const value = spec.value === null ? readSwitch(raw) : spec.value.read(raw);
   if (value !== undefined) return value;
-  const accepts = spec.value?.accepts ?? 'one of 1, 0, yes, no';
+  const accepts = spec.value?.accepts ?? '1, 0, yes or no';
   const hint = hintForValue(name, raw);
   const problem = `${source} ${JSON.stringify(raw.slice(0, 80))} is not ${accepts}`;
   // An invalid epoch has its own exit status.

@@ -51,7 +51,10 @@ const checkCleaned = (makes: readonly string[], placeholder: string | undefined)
     (text) => placeholdersIn(parseMakes({ placeholder, makes: [text] })).length === 0,
   );
   if (common !== undefined)
-    refuseUsage(`--clean cannot be used with --makes ${common}, which has no placeholder`);
+    refuseUsage(
+      `--clean cannot be used with --makes ${common}, which has no placeholder ` +
+        'and is therefore shared by all items',
+    );
 };
 
 /**

@@ -114,7 +114,8 @@ const membershipOfJoiner = (values: FlagValues, launched: Launched): Membership 
   for (const name of ['size', 'rank'] as const)
     if (values[name] !== undefined)
       return refuseUsage(
-        `--join and --${name} are mutually exclusive: joining masters are admitted as they arrive`,
+        `--join and --${name} are mutually exclusive: ` +
+          'with --join, the size and ranks are set automatically as masters arrive',
       );
   const task = launched.kind === 'task' ? launched.placement : null;
   const run = values['run-id'] ?? 'default';

@@ -82,7 +82,7 @@ export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions |
       refuseUsage('--with requires --input, --table, --each-line, ::: or --from');
   }
   if ((nameTemplate?.length ?? 0) > NAME_CHARACTERS_MAX)
-    refuseUsage(`--name has more than ${NAME_CHARACTERS_MAX} characters`);
+    refuseUsage(`the value of --name is longer than ${NAME_CHARACTERS_MAX} characters`);
   return {
     ...(options ?? { from: [], gathers: false, allowsFailed: false }),
     ...(shared.length > 0 && { shared }),

@@ -234,7 +234,8 @@ const STEERING_COMMANDS: readonly CommandSpec[] = [
     wants: 'at least one item',
     summary: 'mark running or waiting items as failed, and kill their commands',
     description: [
-      'Specify each ITEM as for `logs`. To run a cancelled item after all, pass --retry-failed to `run` or `add`.',
+      'Specify each ITEM in the same way as for `logs`. ' +
+        'To run a cancelled item later, pass --retry-failed to `run` or `add`.',
     ],
     examples: [{ line: 'flockstep cancel case-4.txt case-9.txt', what: 'cancel two items' }],
   },
@@ -628,10 +629,10 @@ export const COMMANDS: readonly CommandSpec[] = [
     wants: 'at most one directory',
     summary: 'list the outcome of each input, or export the outputs',
     description: paragraphs(`
-      Lists items in the order of the inputs. A terminal gets a table. A pipe or file gets
+      Lists items in the order of the inputs. On a terminal, the output is a table. Otherwise it is
       tab-separated lines without a header, with the columns input, status, exit, duration and
       last, and with - for an empty value. The command works while the job runs. If .flockstep was
-      removed, it reads results/ and failures/ alone.
+      removed, it reads only results/ and failures/.
 
       --columns chooses among: ${COLUMNS_HELP}. Table, CSV and JSON Lines output also include the
       state and state-reason columns if any item is not up to date.
@@ -863,8 +864,8 @@ export const COMMANDS: readonly CommandSpec[] = [
 
       Only two options remove results. --replaced removes earlier attempts, the results for earlier
       contents of an input, stored files and pickles that no result refers to, and the states that
-      \`iterate\` has stored for earlier programs. --files removes the files from {out} and output
-      above 64 KiB. The affected items still count as done, as do those of later pipeline
+      \`iterate\` has stored for earlier programs. --files removes the {out} files, and any stdout
+      or stderr above 64 KiB. The affected items still count as done, as do those of later pipeline
       steps; --rerun all regenerates the
       files. If a run starts meanwhile, \`gc\` stops with status 69.
 

@@ -73,7 +73,7 @@ export const parseJobInputs = (inputs: JobInputs): GivenSources => {
   if (given.length > 1) refuseUsage(`${given.join(' and ')} are mutually exclusive: choose one`);
   for (const name of ['values', 'rows', 'include', 'exclude'] as const)
     if (!Array.isArray(inputs[name] ?? [])) refuseUsage(`${name} is not an array`);
-  if (inputs.input?.length === 0) refuseUsage('input is empty');
+  if (inputs.input?.length === 0) refuseUsage('the `input` option must not be empty');
   const lines = inputs.values?.map(lineOfValue) ?? inputs.rows?.map(lineOfRow) ?? [];
   return {
     paths: [inputs.input ?? []].flat().map(fileOf),

@@ -137,8 +137,8 @@ export const openJob = async (directory: string, options: OpenJobOptions = {}): 
     add: async (inputs, given) => {
       if (changeableDirs(dirs).output === null)
         refuseUsage(
-          `cannot add items: ${dir} is a copy of a job, but ${output} belongs to the original; ` +
-            'run the copied job first',
+          `cannot add items: ${dir} is a copy of a job, but the output directory ${output} ` +
+            'belongs to the original; run the copied job first',
         );
       const host = hostOf(inputs, { dir, output });
       return steer((job) => addItems(job, host, inputs.retryFailed === true), given);

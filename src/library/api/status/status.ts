@@ -76,7 +76,8 @@ const outdatedIn = async (
   if (!isSmall && !mayBeStep(job.directory) && !(await mayBeOutdated(job))) return [];
   if (items.items > QUICK_PLAN.itemsMax)
     return [
-      'not compared: The job is too large for a quick check. `flockstep why` shows whether results are outdated.',
+      'not compared: The job is too large to check quickly for outdated results. ' +
+        'Run `flockstep why` for a full check.',
     ];
   const { readOutdatedTexts } = await import('./outdated.ts');
   return readOutdatedTexts(job, output, QUICK_PLAN);

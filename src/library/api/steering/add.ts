@@ -50,8 +50,8 @@ const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'the command uses {#}, so items cannot be added until the job has numbered its original inputs; ' +
-        'the request had no effect',
+      'the request had no effect: the command uses {#}, so items cannot be added until the job ' +
+        'has numbered its original inputs; try again later',
     );
 };
 
@@ -183,7 +183,7 @@ export const addItems = async (
   const refused = inputs?.refused ?? 0;
   const line =
     inputs === null
-      ? `${plural(counts.added, 'failed item')} to run again`
+      ? `${plural(counts.added, 'failed item')} will run again`
       : countsLine(counts, refused);
   const hasWork = counts.added + counts.open > 0;
   const nodes = hasWork ? await requestNodesForWork(steerable.directory, isLive) : null;

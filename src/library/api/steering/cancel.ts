@@ -37,15 +37,15 @@ const MASTER_STARTED_MEANWHILE =
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
-  'cancelled-running': 'is cancelled, and its command is being terminated',
-  'cancelled-waiting': 'is cancelled; it was waiting to run',
+  'cancelled-running': 'was cancelled, and its command is being terminated',
+  'cancelled-waiting': 'was cancelled while waiting to run',
   'cancelled-before': 'was already cancelled',
-  done: 'is not cancelled: it is done',
-  failed: 'is not cancelled: it has already failed',
-  withdrawn: 'is not cancelled: its input changed, so it is now a different item',
+  done: 'was not cancelled: it is already done',
+  failed: 'was not cancelled: it has already failed',
+  withdrawn: 'was not cancelled: its input changed, so it is now a different item',
 };
 
-const OF_DEAD_HOLDER = 'is cancelled; its master had died or stopped responding';
+const OF_DEAD_HOLDER = 'was cancelled; its master had died or stopped responding';
 
 /**
  * Loads the result rows that may match the queries (the item names, numbers or IDs that the user
@@ -70,8 +70,8 @@ const requireSingleMatch = (
   const [item] = found;
   if (item === undefined)
     refuseUsage(
-      `the job has no item ${quoted}: specify its name, #N, ` +
-        `the path of its input or ${ID_CHARACTERS_MIN} characters of its id`,
+      `the job has no item ${quoted}: specify an item by its name, its position (#N), ` +
+        `the path of its input or at least ${ID_CHARACTERS_MIN} characters of its id`,
     );
   if (found.length === 1) return item;
   const isShared = found.every(({ name }) => name === item.name);

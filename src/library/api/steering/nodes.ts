@@ -89,7 +89,10 @@ export const whyTooLarge = async (
     const shortage =
       'refusal' in found ? null : describeResourceShortage(room, raisedNeeds(found, Infinity));
     if (shortage !== null)
-      return `${shortage} (${JSON.stringify(name)}): repeat the submit command with larger batch jobs first`;
+      return (
+        `${shortage} (${JSON.stringify(name)}); ` +
+        'repeat the submit command with more resources per batch job, then add the items again'
+      );
   }
   return null;
 };

@@ -69,7 +69,8 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
   const where = dirs.output ?? dirs.dir;
   const hasEnded = closedSubmissions(directory).includes(lastSubmissionNumber(directory));
   const text = hasEnded
-    ? `the submission in ${where} ended before any node started, so the request had no effect: submit it again first`
+    ? `the submission in ${where} ended before any node started, ` +
+      'so the request had no effect; submit the job again first'
     : `no master has opened the job in ${where} yet, so the request had no effect`;
   return new FlockstepError('E_UNANSWERED', text);
 };
@@ -83,7 +84,8 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
   if (await withinAnswerTimeout((signal) => hasLegacyMasters(job.ports, job.view, signal)))
     throw new FlockstepError(
       'E_IN_USE',
-      'the masters run an earlier release: use that release to control them, or stop them first',
+      'the masters run an earlier release of flockstep; ' +
+        'use that release to control them, or stop them first',
     );
 };
 

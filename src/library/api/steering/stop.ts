@@ -22,14 +22,15 @@ import { stopLaterSteps } from '../../../jobs/batch/later-steps.ts';
 
 const SILENT =
   'a master has written no heartbeat within --member-ttl; ' +
-  'if it is hung rather than dead, its commands may run until it wakes up and stops';
+  'if it is hung rather than dead, its commands may keep running until it recovers';
 const RESUMES = 'repeat the original command to resume';
 
 const linesOf = ({ isLive, isSilent, hasEnded, trouble }: Confirmation, now: boolean): string[] => {
   if (trouble !== null) return [];
   if (isSilent === true && (now || !isLive)) return [SILENT];
   if (!isLive) return [`${NO_MASTER}, so nothing is running`];
-  if (!now) return ['the job stops once its running commands have finished; --now terminates them'];
+  if (!now)
+    return ['the job will stop once its running commands have finished; --now terminates them'];
   return hasEnded === true
     ? [`the job has stopped; ${RESUMES}`]
     : ['the job is stopping: its masters are still terminating their commands'];
@@ -53,7 +54,7 @@ const stopLegacyMasters = (
       const hasEnded = args.kind === 'now' && (await awaitMembersGone(job.ports, job.view, signal));
       return { isLive: true, trouble: null, unconfirmed: 0, hasEnded };
     }
-    const text = 'the masters run an earlier release, and did not confirm the stop';
+    const text = 'the masters run an earlier release of flockstep, and did not confirm the stop';
     throw new FlockstepError('E_OUTCOME_UNKNOWN', text);
   });
 
