@@ -33,7 +33,8 @@ const viewEvents = (
     const gone = compact([
       cause.evicted.length !== 0 && `${names(cause.evicted)} lost`,
       items !== 0 &&
-        `${plural(items, 'item')} leased on ${hostsText(lost.map(([who]) => hostOf(who)))} ran again`,
+        `${plural(items, 'item')} claimed on ` +
+          `${hostsText(lost.map(([who]) => hostOf(who)))} had to run again`,
     ]);
     return [
       ...(parts.length === 0 ? [] : [{ at, kind: 'view', text: parts.join(', ') } as const]),

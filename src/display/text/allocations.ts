@@ -109,8 +109,8 @@ const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): st
       ? 'a --partition or --batch-option that excludes the faulty host'
       : `${option} to avoid the faulty host`;
   return (
-    `The refused host's batch job will not be replaced. Submit again with ${how}; ` +
-    'if the job is still running on the faulty host, stop the job first.'
+    `The batch job on that host will not be replaced. Submit again with ${how}. ` +
+    'If the job is still running on the faulty host, stop the job first.'
   );
 };
 

@@ -112,6 +112,6 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
       'After fixing this, pass --rerun all to run the seeds again',
     ];
   return edges === 0 && kept > 0
-    ? ['no coverage data, so all distinct children were kept: pass --coverage to filter them']
+    ? ['no coverage data, so all distinct children were kept; pass --coverage to filter them']
     : [];
 };

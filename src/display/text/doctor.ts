@@ -177,7 +177,8 @@ const mountRows = (label: string, mount: Doctor['mount']): string[] => {
 const LOCK_ADVICE: Readonly<Record<LockKind, string>> = {
   flock: 'flock, which jobs use by default',
   fcntl:
-    'fcntl: pass `--lock fcntl` to `qualify`; jobs use it automatically if flock is host-local or unsupported',
+    'fcntl: pass `--lock fcntl` to `qualify`; jobs switch to fcntl automatically ' +
+    'if flock is host-local or unsupported',
   names: 'names: pass `--lock names` to `qualify` and to every job, or enable locking on the mount',
 };
 

@@ -114,7 +114,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         ...left.map((name) => `${name} left`),
         ...evicted.map((name) => `${name} was lost`),
       ];
-      const why = parts.length === 0 ? 'proving the lock again' : printable(parts.join(', '));
+      const why = parts.length === 0 ? 'repeating the lock proof' : printable(parts.join(', '));
       return `${plural(event.size, 'master')} at work: ${why}`;
     }
     case 'qualified':

@@ -93,7 +93,7 @@ const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): He
     return isStopped ? ['yellow', 'stopped', state] : ['red', 'failed', state];
   }
   if (concernsOtherItems(report, context))
-    return ['green', 'the requested items are done', `; the job has ${briefStateOf(report)}`];
+    return ['green', 'the requested items are done', `; whole job: ${briefStateOf(report)}`];
   if (failed > 0)
     return ['yellow', `${failed} of ${plural(items, 'item')} failed`, `, ${published} done`];
   const refused = total(report.perMaster, 'refusedInputs');
@@ -111,8 +111,8 @@ const timeOf = ({ elapsedSeconds, exitCode }: Report): string =>
 const limitEndsText = ({ limitEnds }: TextContext): string => {
   const { timeout = 0, memory = 0 } = limitEnds ?? {};
   const parts = [
-    ...(timeout === 0 ? [] : [`${timeout} at the time limit`]),
-    ...(memory === 0 ? [] : [`${memory} at the memory limit`]),
+    ...(timeout === 0 ? [] : [`${timeout} hit the time limit`]),
+    ...(memory === 0 ? [] : [`${memory} hit the memory limit`]),
   ];
   return parts.length === 0 ? '' : `, ${parts.join(' and ')}`;
 };

@@ -18,7 +18,7 @@ export const outsideLines = (
   ];
   return compact([
     setAside !== 0 && `set aside: ${items} ${unlisted ?? 'that the inputs no longer include'}`,
-    earlier !== 0 && `kept: ${results} ${unlisted ?? 'of inputs that changed or were dropped'}`,
+    earlier !== 0 && `kept: ${results} ${unlisted ?? 'for inputs that changed or were dropped'}`,
   ]);
 };
 

@@ -40,7 +40,7 @@ const nameOf = ({ rank, host, pid }: MasterFacts): string =>
 const whenReassigned = (backMs: number | null): string => {
   if (backMs === null) return 'when the master is presumed dead (--member-ttl)';
   return backMs === 0
-    ? 'now, or within 2 minutes if they have just recovered from an outage'
+    ? 'now, or within 2 minutes if those masters have just recovered from an outage'
     : `in about ${seconds(backMs)}, when the master is presumed dead (--member-ttl)`;
 };
 
@@ -199,8 +199,8 @@ const heldUpRemedy = ({ group }: Of<'held-up-group'>): string => {
   const stopped = group.members.find(({ state }) => state === 'stopped');
   if (stopped !== undefined)
     return (
-      `Continue the program of rank ${stopped.rank} with \`fg\` or \`kill -CONT\`: ` +
-      `it is the parent of process ${stopped.pid} on ${stopped.host}.`
+      `Resume the program of rank ${stopped.rank} with \`fg\` or \`kill -CONT\`. ` +
+      `The program is the parent of process ${stopped.pid} on ${stopped.host}.`
     );
   const hosts = group.members.filter(({ state }) => state === 'silent').map(({ host }) => host);
   const waits = group.members.flatMap((member) => member.waits);
@@ -217,8 +217,8 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
     return 'If the programs should have exited, check that they call leave(): TypeScript programs run until they do.';
   return member === undefined
     ? ''
-    : `If rank ${member.rank} should be done by now, check its program: ` +
-        `it is the parent of process ${member.pid} on ${member.host}.`;
+    : `If rank ${member.rank} should be done by now, check its program, ` +
+        `which is the parent of process ${member.pid} on ${member.host}.`;
 };
 
 type Describe<K extends WhyCause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
@@ -265,8 +265,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       text: compact([
         failure !== null && failure.text,
         left === 0
-          ? 'No master is working on it.'
-          : `No master is working on it; ${plural(left, 'item')} left.`,
+          ? 'No master is working on the job.'
+          : `No master is working on the job; ${plural(left, 'item')} left.`,
         storedRound !== undefined &&
           `Its computation has not finished, and resumes at round ${storedRound + 1}, ` +
             `from the state of round ${storedRound}.`,
@@ -282,7 +282,9 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: 'Check that the others were started with the same directory (--dir, --output).',
   }),
   'earlier-run': ({ arrived }) => ({
-    text: `New masters (${arrived}) are waiting to confirm that the previous run's masters have exited.`,
+    text:
+      `${plural(arrived, 'new master')} ${arrived === 1 ? 'is' : 'are'} waiting to confirm ` +
+      "that the previous run's masters have exited.",
     remedy: 'Wait until --member-ttl has elapsed.',
   }),
   'dead-master': (cause) => ({
@@ -311,8 +313,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'hanging-master': (cause) => ({
     text:
-      `${nameOf(cause.master)} hangs in a system call (${cause.master.waitsIn}), ` +
-      `probably because a file system does not answer. ${describeSilence(cause)}`,
+      `${nameOf(cause.master)} is blocked in a system call (${cause.master.waitsIn}), ` +
+      `probably because a file system is not responding. ${describeSilence(cause)}`,
     remedy: `Check whether the file systems that it uses respond on ${cause.master.host}.`,
   }),
   'hanging-call': ({ note }) => ({
@@ -320,7 +322,9 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: `Check whether the file system responds on ${note.host}.`,
   }),
   'lock-held': ({ note }, { dir }) => ({
-    text: `Masters must wait for a lock that another master has not released: ${describeNote(note)}.`,
+    text:
+      'Masters are waiting for a lock that another master has not released: ' +
+      `${describeNote(note)}.`,
     remedy: `To find the holder, run ${command('why', dir)} on the host of any stopped or hung master.`,
   }),
   'slow-proof': ({ proof, forMs }, { dir }) =>
@@ -328,7 +332,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       ? {
           text:
             `The masters are proving that the lock works` +
-            `${forMs === null ? '' : `, for ${seconds(forMs)} now`}. ` +
+            `${forMs === null ? '' : ` (${seconds(forMs)} so far)`}. ` +
             `New masters start no commands until the proof succeeds.`,
           remedy: `If this takes too long, run ${command('doctor', dir)} to diagnose the file system.`,
         }
@@ -414,7 +418,9 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   ending: ({ stop }, { typed }) =>
     stop === undefined
       ? {
-          text: 'Nothing is left: the masters are about to exit, unless they are waiting for inputs from AFL++.',
+          text:
+            'No work remains: the masters are about to exit, ' +
+            'unless they are waiting for inputs from AFL++.',
           remedy: '',
         }
       : {

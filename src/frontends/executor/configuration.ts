@@ -96,7 +96,7 @@ export class ExecutorConfiguration {
     for (const name of names) {
       const keyword = `${name.replaceAll('-', '_')}=`;
       if (UNSUPPORTED_FLAGS.some((each) => each === name))
-        refuseUsage(`an executor does not take ${keyword}`);
+        refuseUsage(`Executor does not support ${keyword}`);
       if (!this.hasNodes && isFlagOf('submit', name) && !isFlagOf('master', name))
         refuseUsage(`${keyword} applies only to batch jobs and requires nodes=`);
     }

@@ -60,7 +60,7 @@ const followOutage = (): void => {
   if (stopRequests !== 1 || hasAcknowledgedStop) return;
   hasAcknowledgedStop = true;
   printInBackground(
-    noticeLine(slots, 'stopping once the server responds; Ctrl-C again to exit now'),
+    noticeLine(slots, 'stopping once the file server responds; press Ctrl-C again to exit now'),
   );
 };
 

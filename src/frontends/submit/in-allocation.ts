@@ -355,7 +355,7 @@ class Allocation {
     const why = isCancelled ? 'the batch job was cancelled' : unlessFailing(() => this.whyNoStart);
     const text = why === null ? end.text : `${end.text}; ${why}`;
     await submission.endStart(start, { ...end, text }).catch(ignoreFailure);
-    await notify(why ?? 'work remains, so this allocation is replaced by a new one');
+    await notify(why ?? 'work remains, so this allocation will be replaced by a new one');
     if (why === null) return this.ticket.arrangeReplacement();
     await this.ticket.revoke(null);
     return null;

@@ -31,7 +31,10 @@ export const refreshUpstreamInputs = async (
     if (next === null) continue;
     const { trouble } = await reconcile(next, { atLeast: 1 });
     if (trouble !== null) throw trouble;
-    notify(`the inputs of step ${name} have changed; requested one batch job to record the change`);
+    notify(
+      `the inputs of step ${name} have changed; ` +
+        'submitted one batch job to update its list of items',
+    );
   }
 };
 

@@ -229,7 +229,9 @@ const clock = ({ left }: LocalContext): ProbeMeasurement => {
   writeFileSync(`${left}/clock`, `${before}`);
   const after = Date.now();
   const skewMs = statSync(`${left}/clock`).mtimeMs - (before + after) / 2;
-  const figure = `file timestamps are ${Math.abs(skewMs / 1000).toFixed(2)} s ${skewMs < 0 ? 'behind' : 'ahead'}`;
+  const figure =
+    `file timestamps are ${Math.abs(skewMs / 1000).toFixed(2)} s ` +
+    `${skewMs < 0 ? 'behind' : 'ahead of'} this host's clock`;
   return {
     figure,
     diagnoses: Math.abs(skewMs) > SKEW_REPORTED_MS ? [createDiagnosis('clock-skew', figure)] : [],

@@ -274,8 +274,8 @@ export const timelineSection = (
     'host',
     'workers',
     'commands',
-    'first started after',
-    'last ended after',
+    'first command started after',
+    'last command ended after',
     'busy',
   ];
   const element = section(

@@ -272,6 +272,10 @@ const LABELS: ReadonlyMap<string, string> = new Map([
   ['free lock of a proof', 'uncontended lock file for the lock proof'],
   ['payloads of an exchange', 'messages exchanged between masters'],
   ['register of a proof', 'lock proof status file'],
+  ['register', 'heartbeat file'],
+  ['delays of a proof', 'lock proof timings'],
+  ['request of a user', 'user request'],
+  ['ticket of a batch job', 'batch job record'],
 ]);
 
 const labelOf = (name: string): string => LABELS.get(name) ?? name;

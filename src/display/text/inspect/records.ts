@@ -236,7 +236,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
       fact('process', `${roster.pid} on ${roster.host}`),
       fact('job', roster.epoch === '' ? 'not specified (no --epoch)' : roster.epoch),
       fact('options', `digest ${short(roster.configuration)}`),
-      fact('register', `heartbeat file with ${roster.capacity} bytes per line`),
+      fact('register', `${roster.capacity} bytes per line`),
       roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   })),

@@ -113,11 +113,12 @@ const missingOutputNotes = (end: End, printed: Printed, referred: Printed): stri
     if (left <= 0) return [];
     if (printed[stream] < referred[stream])
       return [
-        `--- ${stream} had ${bytes} bytes, ${left} are missing: its file was removed, or is damaged\n`,
+        `--- ${stream} had ${bytes} bytes, but ${left} are missing: ` +
+          'the stored output file was removed or is damaged\n',
       ];
     const why = truncated
-      ? `not all were kept; run with a higher --max-output to keep more`
-      : `${left} are missing: the log could not be written, or is damaged`;
+      ? `but not all were kept; run with a higher --max-output to keep more`
+      : `but ${left} are missing: the log could not be written, or is damaged`;
     return [`--- ${stream} had ${bytes} bytes, ${why}\n`];
   });
 

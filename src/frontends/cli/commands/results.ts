@@ -144,8 +144,8 @@ const warnOfUnrecorded = (
       printWarning(`--${name} has no effect because the job's ledger is missing`);
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
-      'some inputs have results for several versions; using the most recent result, ' +
-        'because the ledger that identifies the current version is missing',
+      'some inputs have results for more than one version; using the most recent result, ' +
+        'because the ledger, which records the current version, is missing',
     );
   return gap !== null;
 };

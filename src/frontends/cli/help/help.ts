@@ -141,7 +141,7 @@ const environmentLines = (command: CommandSpec, width: number): string[] => {
     unread.length === 0 ? '' : ` except ${unread.map((name) => `--${name}`).join(', ')}`;
   const text =
     `Each option${except} is also read from the environment ` +
-    `(--${example} is ${environmentName(example)}); the command line wins.`;
+    `(--${example} is ${environmentName(example)}); the command line takes precedence.`;
   return [...wrap(text, width), ''];
 };
 
