@@ -188,7 +188,8 @@ const probeLockScope = async ({ lockFile, isFuse }: LocalContext): Promise<Probe
   const status = withFileSync(lockFile, 'r', (file) => fstatSync(file, { bigint: true }));
   if (!isInProcLocks(listing, fileStatusOf(status)))
     return { figure: 'locks are handled by the file system' };
-  const detail = 'flock is listed in /proc/locks of this host';
+  const detail =
+    "the lock appears in this host's /proc/locks, so the file system does not handle it";
   throw new ProbeFailure('lock-kept-here', detail, 'locks are local to this host');
 };
 

@@ -199,8 +199,8 @@ const readMarker = (path: string): 'ours' | 'absent' => {
   const { schema } = (parsed ?? {}) as { schema?: unknown };
   const why =
     typeof schema === 'string' && schema !== MARKER_SCHEMA
-      ? `was written by another version: schema is ${JSON.stringify(schema)}, ` +
-        `this program reads ${MARKER_SCHEMA}; use that version or another directory`
+      ? `was written by another version of flockstep (its schema is ${JSON.stringify(schema)}, ` +
+        `but this version reads ${MARKER_SCHEMA}); use that version or another directory`
       : `is ${isDirectory(parsed) ? 'not formatted as flockstep wrote it' : 'malformed'}; move it away for inspection`;
   throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });
 };
@@ -220,7 +220,8 @@ const markDirectory = async (path: string): Promise<void> => {
   if (!isMarked && foreign.length > 0)
     throw refuse(
       path,
-      `is not a flockstep directory and not empty (it holds ${JSON.stringify(foreign[0])}); choose an empty or new one`,
+      `is not empty (it contains ${JSON.stringify(foreign[0])}) and is not a flockstep ` +
+        'directory; choose an empty or new directory',
     );
   // The temporary file goes beside the marker, so that no subdirectory needs to exist yet.
   const outcome = await createOnceAt({

@@ -90,8 +90,8 @@ export const summaryOf = (system: string, jobs: readonly BatchJob[]): Allocation
 const refusalText = ({ system }: StoredSubmission, cause: string): string => {
   const remedy =
     system.refusalKind(cause) === 'job-limit'
-      ? 'run `flockstep resume` to retry. A replacement is queued while the old batch job is still running, ' +
-        'so keep --nodes below your batch job limit'
+      ? 'run `flockstep resume` to retry. Keep --nodes below your batch job limit, because each ' +
+        'batch job queues its replacement while it is still running'
       : 'run `flockstep resume` on a login node to retry';
   return `the last batch job was refused: ${printable(cause).slice(0, CAUSE_CHARACTERS_MAX)}; ${remedy}`;
 };

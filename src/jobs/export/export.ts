@@ -41,7 +41,8 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const HAS_FAILED =
-  'it failed, but files from its last successful attempt exist; move them away to export the failure';
+  'the item failed, but files from its last successful attempt are in the way; ' +
+  'move them elsewhere to export the failed attempt';
 const TOO_LONG = 'the path of a file in {out} would be too long; use a shorter export path';
 
 /**

@@ -88,8 +88,8 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     .find((member) => !ended.has(member.incarnation) && !ports.isMissing(member));
   if (silent !== undefined)
     throw inUse(
-      `the master on ${silent.host} did not exit cleanly, and could still store results: ` +
-        'resume the job first, which locks that master out; you can stop the run as soon as it has started',
+      `the master on ${silent.host} did not exit cleanly and could still store results; ` +
+        'to lock it out, resume the job first (you can stop the run as soon as it has started)',
     );
   const end = await readAt(ports, await listedPosition(directory));
   if (end.state.view > latest) throw concurrentRunError();

@@ -96,7 +96,9 @@ const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly Leased
       const path = ports.directory.hostPath(layout.ledger(found.job?.view.epoch ?? ''));
       budget.failures.push({
         path,
-        text: `files of unfinished attempts were not removed: cannot revoke leases: ${error.message}`,
+        text:
+          'files of unfinished attempts were not removed, because their leases could not be ' +
+          `revoked: ${error.message}`,
       });
     }
   });

@@ -328,7 +328,7 @@ export class EarlierResults {
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',
-      `cannot read which items step ${name} is missing: run that step again`,
+      `cannot read the list of missing items in step ${name}; run that step again`,
     );
   }
 

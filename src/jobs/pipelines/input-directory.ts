@@ -267,8 +267,8 @@ export class InputDirectories {
       if (path === undefined || this.hasWarned) return;
       this.hasWarned = true;
       this.warn(
-        `this step modified ${printable(escapeRawBytes(path))} in place, which is a result of ${job.name}, ` +
-          'so --rerun changed will repeat both steps every time; ' +
+        `this step modified ${printable(escapeRawBytes(path))}, a result of ${job.name}, ` +
+          'in place, so --rerun changed will repeat both steps every time; ' +
           'write to another path, or run both programs in one step',
       );
     };

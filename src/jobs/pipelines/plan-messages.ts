@@ -90,7 +90,12 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
       update(`${list} has changed since the last run, so items may be missing or no longer wanted`),
     ),
     ...(mustSelect
-      ? [update('the inputs have changed; their results exist, but the job needs an update')]
+      ? [
+          update(
+            'the inputs have changed; results for them already exist, but the job must be run ' +
+              'again to make those results current',
+          ),
+        ]
       : []),
   ];
 };

@@ -209,7 +209,9 @@ const openShared = async (
   const status = statusOfShared(path);
   if (status === null) return refuseUsage(`${option}: no such file, directory or job`);
   if (!status.isFile() && !status.isDirectory())
-    refuseUsage(`${option}: all items read it, so it cannot be a pipe or a device`);
+    refuseUsage(
+      `${option}: a pipe or device cannot be shared by all items; use a file or directory`,
+    );
   try {
     accessSync(path, constants.R_OK);
   } catch (error) {

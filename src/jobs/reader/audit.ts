@@ -470,7 +470,7 @@ function* auditResults(
   }
   yield* visitDirectories(ahead, subdirectoriesIn(outputLayout.results), (path) => {
     const item = itemOfRecord(path);
-    if (item === null) return void findings.push({ path, text: 'is not a result' });
+    if (item === null) return void findings.push({ path, text: 'is not a result file' });
     const found = resultFindings(path, ahead, { ...known, item });
     if (found !== null) visible.add(item);
     for (const finding of found ?? []) findings.push({ ...finding, items: [item] });

@@ -46,7 +46,10 @@ export const validateProcessLimits = (
       : `${masters} masters with ${plural(workers, 'worker')} each`;
   const files = Math.max(FILES_OF_MASTER, FILES_OF_HOST + workers * FILES_OF_WORKER);
   if (limits.files < files)
-    return `only ${limits.files} files may be open at once here, but ${who} may need ${files} (ulimit -n ${files})`;
+    return (
+      `the limit on open files is ${limits.files}, but ${who} may need ${files}; ` +
+      `raise it with ulimit -n ${files}`
+    );
   // Adjust the thread count per master. A lone master runs in this process, whose threads already
   // exist, so they are subtracted. With several masters, each also needs the threads that are added
   // to Node's default pool.

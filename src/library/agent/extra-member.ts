@@ -14,7 +14,8 @@ export const extraMemberNotice = (
   if (message.type !== 'joined' || join !== undefined || message.rank < size) return null;
   const text =
     `this program expected a group of ${size}, but joined a running one as rank ${message.rank} of ` +
-    `${message.size}, which can make the other members' collectives fail; to keep runs apart, give each ` +
-    'its own dir and output, or to add members on purpose, use the join option instead of size';
+    `${message.size}, which can make the other members' collectives fail. To keep runs apart, ` +
+    'give each its own dir and output. To add members on purpose, use the join option instead ' +
+    'of size.';
   return { type: 'notice', kind: EXTRA_MEMBER_NOTICE, text };
 };

@@ -39,8 +39,8 @@ export const warnAboutSymccVariables = (
     );
   if (!prunes && (process.env['SYMCC_AFL_COVERAGE_MAP'] ?? '') !== '')
     warn(
-      'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches in that file, ' +
-        'which all workers rewrite without a lock; unset it, or use --prune',
+      'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches recorded in that file, and ' +
+        'all workers overwrite the file without locking; unset the variable, or use --prune',
     );
 };
 

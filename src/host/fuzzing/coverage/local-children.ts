@@ -86,7 +86,7 @@ export class BuildWatch {
       this.#versions.delete(path);
       this.#warn(
         `${printable(path)} changed during the run, so edges and bugs of two builds may be mixed; ` +
-          'the next run measures the corpus and the findings again',
+          'the next run will remeasure the corpus and retest the findings',
       );
     }
   }

@@ -75,7 +75,8 @@ export class MadeFiles {
     const [unclear] = this.fittingAll;
     if (isWatched && unclear !== undefined)
       refuseUsage(
-        `--makes ${unclear}: --watch would treat this output as an input; give it its own directory or extension`,
+        `--makes ${unclear}: --watch would treat this output as an input; ` +
+          'write the output to a separate directory, or give it a distinct extension',
       );
     this.pattern = patterns.size === 0 ? null : atOrBelow(patterns);
   }

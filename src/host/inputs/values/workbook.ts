@@ -104,7 +104,7 @@ export const readSheet = async (bytes: Buffer, choice: Choice): Promise<RawRow[]
   const sheet = choice.sheet === undefined ? onlySheet(workbook) : namedSheet(sheets, choice.sheet);
   if (sheet === undefined) return [];
   if (sheet.type === '')
-    refuseDamaged(`its index has no entry for the sheet ${quoteCell(sheet.name)}`);
+    refuseDamaged(`the sheet ${quoteCell(sheet.name)} is listed, but cannot be found`);
   if (sheet.type !== 'worksheet')
     refuseUsage(`the sheet ${quoteCell(sheet.name)} is a chart, a dialog or a macro, not a table`);
   const rows = readRows(archive, sheet.part, textOf).filter(({ line }) => line >= choice.firstLine);
