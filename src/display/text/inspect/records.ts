@@ -158,8 +158,7 @@ export const describeRegister = (
       `${lineText(line)}${line.kind === 'frame' && line === current ? ', the current one' : ''}`,
     ),
   );
-  if (current.kind === 'blank')
-    return { headline: 'a heartbeat file that has not been written yet', facts: lineFacts };
+  if (current.kind === 'blank') return { headline: 'not written yet', facts: lineFacts };
   const { frame } = current;
   const matchesName =
     !/^[0-9a-f]{32}\.json$/.test(context.name) || context.name === `${frame.incarnation}.json`;
