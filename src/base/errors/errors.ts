@@ -44,7 +44,7 @@ export const ERRORS = {
   E_EPOCH: {
     exitCode: 64,
     cause: 'The value of --epoch is malformed, or the directory holds another job.',
-    remedy: 'Omit --epoch to resume that job, or use another directory.',
+    remedy: 'Omit --epoch to resume the job in this directory, or use another directory.',
   },
   E_NOT_QUALIFIED: {
     exitCode: 65,

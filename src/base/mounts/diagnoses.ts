@@ -214,7 +214,7 @@ const PROBE_DIAGNOSES = {
   ),
   'directory-refused': entry(
     'remark',
-    'Masters cannot use this directory directly.',
+    'Masters cannot use this directory as their coordination directory.',
     'Create a directory of your own inside it (mode 700 or 755) and use that.',
   ),
   'owner-mapped': entry(
@@ -376,7 +376,7 @@ const PEER_DIAGNOSES = {
   'peer-other-directory': entry(
     'unusable',
     'The second directory does not show files created in the first one.',
-    'Specify the same directory twice, through two mounts of the same file system.',
+    'Specify two paths to the same directory, each through a different mount.',
   ),
   'peer-same-client': entry(
     'remark',

@@ -111,7 +111,11 @@ export class Callee {
         ? ((await this.stateful.run(declared, call.mark, askUnlessLeaving)) ?? CALLEE_LEFT)
         : await ask({});
     if (ended === null)
-      return failure('unknown', '', `${procedure} did not return in time, or its member left`);
+      return failure(
+        'unknown',
+        '',
+        `${procedure} did not return in time, or the called member left`,
+      );
     return 'kind' in ended ? this.replyOfResult(ended) : this.replyOfResponse(ended);
   }
 

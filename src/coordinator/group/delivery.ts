@@ -142,7 +142,7 @@ export class Delivery {
     const packed = 'receipt' in fields && { packed: values.map((each) => each.packed ?? null) };
     answer({ payloads, ...packed, ...fields });
     const receipt = await read;
-    if (!receipt.ok) throw new Error('it could not read a value');
+    if (!receipt.ok) throw new Error('the program could not read a value that it received');
     return receipt;
   }
 }

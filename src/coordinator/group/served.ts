@@ -62,7 +62,12 @@ export class ServedProcedures {
     this.lastId += 1;
     const id = this.lastId;
     if (this.openRequests.size >= REQUESTS_MAX)
-      return { type: 'respond', id, ok: false, text: `${REQUESTS_MAX} requests are already open` };
+      return {
+        type: 'respond',
+        id,
+        ok: false,
+        text: `the called member is already handling ${REQUESTS_MAX} calls`,
+      };
     const response = deferred<Response | null>();
     const stop = (): void => response.resolve(null);
     this.openRequests.set(id, { step: question.step, response });

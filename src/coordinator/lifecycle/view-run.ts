@@ -419,7 +419,8 @@ export class ViewRun {
       vote: () => ({ ...loop.vote(), active: activeItems(), stopping: stopOf(lifecycle.state) }),
       stopping: () => stopOf(lifecycle.state),
       stop: (kind) => lifecycle.dispatch({ kind: 'stop-requested', stopRequest: kind }),
-      nextRenewal: () => prover.renewal?.next() ?? { refusal: 'nothing is renewed in this view' },
+      nextRenewal: () =>
+        prover.renewal?.next() ?? { refusal: 'this run is not renewing its lock proof' },
       renewedUpTo: () => prover.renewal?.begunOrAsked ?? 0n,
       renew: (generation) => prover.renewal?.ask(generation),
     });

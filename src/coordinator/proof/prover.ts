@@ -347,7 +347,9 @@ export class Prover {
     // An interrupted proof is no evidence against the lock.
     if (!result.clean && (this.context.interrupted?.() ?? null) !== null) return;
     if (!result.clean) {
-      await shutdownStep(ports, 'storing the evidence', () => evidence.store(result, visibility));
+      await shutdownStep(ports, 'recording the failed lock proof', () =>
+        evidence.store(result, visibility),
+      );
       return;
     }
     if (rank !== 0) return;

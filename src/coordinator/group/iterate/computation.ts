@@ -137,8 +137,8 @@ export class Computation {
         isOver = yield* this.takeFinished(VISIBILITY_TIMEOUT_MS);
         if (!isOver)
           this.refuse(
-            'called iterate for a computation that the others are already ' +
-              'past, and cannot find its stored result',
+            'called iterate for a computation that the others have already ' +
+              'finished, and cannot find its stored result',
           );
       } else if (verdict.kind === 'compute') {
         this.program = verdict.program;

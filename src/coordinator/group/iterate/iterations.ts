@@ -116,8 +116,9 @@ export class Iterations {
     if (!isRunning || this.calls > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,
-      'this member started a collective before iterate, but the members that it joined are ' +
-        'already in iterate; let each member load its data itself, or move the collective into the step',
+      'this member started a collective before iterate, but the other members are ' +
+        'already in iterate; have each member load its own data, or move the collective into ' +
+        'the step function',
       { details: error.details },
     );
   }

@@ -57,7 +57,7 @@ const newClient = (
   const leaving = [...replaced];
   if (table.clients.size - leaving.length >= state.rules.clientsMax) {
     const evicted = leastRecentlyUsed(state, nowMs);
-    if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'as many clients as there may be');
+    if (evicted === null) return statusOnly(step, STATUS.NOSPC, 'too many callers are registered');
     leaving.push(evicted);
   }
   const { changes, gone } = endClients(state, leaving);
@@ -113,7 +113,7 @@ const exchangeId = (
     return newClient(state, run, step, args, unconfirmed, nowMs);
   if (isSamePrincipal) return withoutChanges(identified(step, confirmed));
   if (holdsState(state, confirmed, nowMs))
-    return statusOnly(step, STATUS.CLID_INUSE, 'another principal uses this owner');
+    return statusOnly(step, STATUS.CLID_INUSE, 'the caller name is in use with other credentials');
   return newClient(state, run, step, args, [confirmed, ...unconfirmed], nowMs);
 };
 
@@ -128,13 +128,17 @@ const destroySession = (
   const { session, force } = args;
   const isOwn = run.address?.session === session;
   if (isOwn && run.results.length + 1 < run.steps.length)
-    return statusOnly(step, STATUS.NOT_ONLY_OP, 'its own session must end last');
+    return statusOnly(
+      step,
+      STATUS.NOT_ONLY_OP,
+      'a call can end its own session only in its last step',
+    );
   const record = state.table.sessions.get(session)?.record;
   if (record?.requester !== run.from) return statusOnly(step, STATUS.BADSESSION);
   const runs = [...(state.live.get(session)?.runs.values() ?? [])];
   const isBusy = runs.some((other) => other !== run) || isApplyingFor(state, session);
   if (!force && isBusy)
-    return statusOnly(step, STATUS.DELAY, 'one of its requests is being executed');
+    return statusOnly(step, STATUS.DELAY, 'a call in this session is still running');
   return { result: succeeded(step, {}), ...endSessions(state, [session]) };
 };
 
@@ -150,7 +154,7 @@ const destroyClient = (
   if (client === undefined || !samePrincipal(client.principal, run.principal))
     return statusOnly(step, STATUS.STALE_CLIENTID);
   if (sessionsOf(state, client.clientId).length > 0)
-    return statusOnly(step, STATUS.CLIENTID_BUSY, 'it has sessions');
+    return statusOnly(step, STATUS.CLIENTID_BUSY, 'the caller still has open sessions');
   return { result: succeeded(step, {}), ...endClients(state, [client]) };
 };
 

@@ -154,7 +154,7 @@ const confirmAndCreate = (
   nowMs: number,
 ): ControlStepOutcome => {
   if (!samePrincipal(client.principal, run.principal))
-    return statusOnly(step, STATUS.CLID_INUSE, 'another principal made this client known');
+    return statusOnly(step, STATUS.CLID_INUSE, 'the caller was registered with other credentials');
   // Confirming a client removes any previous client with the same owner (the caller's stable name),
   // in the same commit.
   const earlier = client.confirmed
@@ -165,7 +165,7 @@ const confirmAndCreate = (
   const leaving = earlier.flatMap(({ clientId }) => sessionsOf(state, clientId));
   const created = create(state, run, client, args, leaving);
   if (created === null)
-    return statusOnly(step, STATUS.NOSPC, 'as many sessions as there may be, all at work');
+    return statusOnly(step, STATUS.NOSPC, 'too many sessions are open, and none is idle');
   const ended = endClients(state, earlier);
   renewLease(state, created.record, nowMs);
   return {

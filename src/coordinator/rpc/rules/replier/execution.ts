@@ -175,7 +175,12 @@ export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): S
       const reason = shape.checkArguments(step.arguments);
       if (reason !== '') refuseStep(state, run, STATUS.BADXDR, reason);
       else if (run.isDeciding && shape.effect !== 'journal')
-        refuseStep(state, run, STATUS.NOT_ONLY_OP, 'takes time after a step that must not wait');
+        refuseStep(
+          state,
+          run,
+          STATUS.NOT_ONLY_OP,
+          "after a change to the journal, only steps with effect 'journal' may run",
+        );
       else {
         if (shape.effect === 'outside') run.isOutside = true;
         if (shape.effect === 'journal') run.isDeciding = true;
