@@ -59,7 +59,8 @@ const valueWarnings = (combinations: readonly string[], hasHeader: boolean): str
   if (value === undefined) return [];
   const shown = shellLine([value]);
   return [
-    `the value ${shown} is passed as plain text, so the command will not find that directory from its --workdir; ` +
+    `the value ${shown} names a directory but is passed as plain text, ` +
+      `so the command will look for it in its --workdir; ` +
       `to pass the absolute path, write ${shown}/`,
   ];
 };

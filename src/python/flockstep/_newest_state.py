@@ -60,7 +60,9 @@ def folder_of_states(directory: str, epoch: str) -> str:
         if os.path.isdir(folder := os.path.join(coordination, "epochs", epoch)):
             return os.path.join(folder, "iterations")
     raise FlockstepError(
-        "E_USAGE", "state: open the directory that was passed to `Master` as `dir`"
+        "E_USAGE",
+        "state: cannot find the coordination directory; "
+        "open the directory that was passed to `Master` as `dir`",
     )
 
 

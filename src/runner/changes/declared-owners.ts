@@ -138,7 +138,8 @@ export class DeclaredOwners {
         const made = owner.path === absolute ? path : owner.made.name;
         // The owner has the same input or name as this item, but different values. For example,
         // --name can give rows of two tables the same name. Allow the overwrite, with a notice.
-        if (isSameInput(owner, item)) return overwrite(made, `different values of ${name}`);
+        if (isSameInput(owner, item))
+          return overwrite(made, `${name} with different column values`);
         if (!isNumbered && holding === 'set-aside' && mayBeSameRow(item, owner))
           return overwrite(made, `${name}, which the inputs no longer include`);
         return {

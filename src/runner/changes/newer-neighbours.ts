@@ -41,7 +41,8 @@ export const checkNewerNeighbours = async (
   const [first] = newer;
   if (first === undefined) return null;
   return (
-    `reused results may be outdated, because these files are newer and are not compared between runs: ` +
+    `reused results may be outdated, because these files are newer than the results ` +
+    `and are not checked for changes: ` +
     `${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
     `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with to track its changes`
   );

@@ -24,7 +24,7 @@ export class ExecutorNotices {
     this.warnOnce(
       'memory',
       'an executor exceeded --memory-limit and was killed, but the inputs that it generated are still used; ' +
-        '`flockstep results` lists the inputs on which this happened',
+        '`flockstep results` shows which executions were killed',
     );
   }
 

@@ -136,12 +136,14 @@ const storeAndApply = async (
         if (stored.status === 'fulfilled') await steering.applyUntil(stored.value.record.position);
         return stored;
       });
-  if (!performed) return { ok: false, text: 'the masters are opening or ending the job' };
+  if (!performed)
+    return { ok: false, text: 'the run is still starting or is already shutting down' };
   const stored = await performed;
   if (stored.status === 'rejected') return refusalFor(stored.reason);
   const { outcomes, counts } = answer(root, stored.value.record.position);
   const result = counts ?? (outcomes && { outcomes });
-  if (result === undefined) throw new Error('the request is stored, and a later root applies it');
+  if (result === undefined)
+    throw new Error('the request was stored, and the next root master will apply it');
   return { ok: true, result };
 };
 

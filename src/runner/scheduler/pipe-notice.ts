@@ -26,8 +26,9 @@ export const createPipeWarner = (
     if (hasWarned || result.stderr.bytes === 0 || !hasUncheckedPipe(argv)) return;
     hasWarned = true;
     warn?.(
-      `${name ?? item} is done, but wrote to standard error (${lastOutputLine(result)}); ` +
-        'a pipe hides the failure of all but its last program; to detect such failures, use bash -o pipefail -c',
+      `${name ?? item} is done, but wrote to standard error (${lastOutputLine(result)}). ` +
+        'A program in its pipe may have failed, because the shell reports only the exit status ' +
+        'of the last one; to detect such failures, use bash -o pipefail -c',
     );
   };
 };

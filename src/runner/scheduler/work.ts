@@ -403,7 +403,7 @@ export class Scheduler {
     this.hasWarnedOfHold = true;
     context.warn?.(
       'not starting new items until the pending retries finish, ' +
-        'because the recent consecutive failures may reach --max-failures and stop the job',
+        'because the job may reach --max-failures and stop if they fail too',
     );
   }
 

@@ -25,7 +25,7 @@ const store = (
     if (state.retired !== true || wanted.request.kind === 'stop') return wanted;
     throw new FlockstepError(
       'E_UNANSWERED',
-      'gc is retiring the job, so the request had no effect',
+      '`flockstep gc` is retiring the job, so the request had no effect',
     );
   };
   return appendRequest(ports, { epoch, entry: unlessRetired, applied, isForUser: true });

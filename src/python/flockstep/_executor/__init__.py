@@ -45,8 +45,8 @@ DOUBTS = {
     "file": "stored results of {} come from an older version of a file that they use; "
     'rerun="changed" runs those calls again',
     "sharing": (
-        "stored results of {} come from equal arguments with different aliasing, as in [[0]] * 2; "
-        'rerun="changed" runs those calls again'
+        "stored results of {} come from arguments that are equal but share objects differently, "
+        'like [[0]] * 2 and [[0], [0]]; rerun="changed" runs those calls again'
     ),
     "argv": 'stored results of {} come from another command line; rerun="changed" runs those '
     "calls again",
@@ -55,8 +55,8 @@ DOUBTS = {
 CAUSES = {"sharing": "the sharing of objects in the arguments", "argv": "the command line"}
 CAUTIONS = {
     "library": (
-        "a call loaded {}, whose file access is not tracked; declare each file with "
-        "flockstep.reads(path) in the call, or changes to it go unnoticed"
+        "a call uses {}, and flockstep cannot see which files that library reads; to detect "
+        "changes to those files, declare each one with flockstep.reads(path) in the call"
     ),
     "large": (
         f"the directory {{}} has more than {ENTRIES_MAX} entries, so it is not compared; declare "
@@ -451,7 +451,7 @@ class Executor(concurrent.futures.Executor):
         if "unwatched" in outcome:
             self._notices.say(
                 f"a call of {function} uses more files than can be tracked (at most {FILES_MAX}); "
-                'if any of the others changes, pass rerun="all"'
+                'if an untracked file changes, pass rerun="all"'
             )
         for kind, name in outcome.get("cautions", ()):
             if kind in CAUTIONS and (kind != "changed" or "isNew" in ended):

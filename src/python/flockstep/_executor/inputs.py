@@ -43,8 +43,8 @@ def is_large_and_flat(value: Any) -> bool:
 @functools.cache
 def say_that_mapping_is_copied(path: object) -> None:
     print_notice(
-        f"calls get a copy of the mapped array {path}, so what they write does not reach the "
-        'file; open it in the call, or with mode "r"'
+        f"calls get a copy of the memory-mapped array {path}, so their writes do not change the "
+        'file; open the file inside the call, or use mode "r" if the calls only read it'
     )
 
 

@@ -195,7 +195,7 @@ class Assignments:
             messages.seek(0)
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
-            f"the script's assignments in {', '.join(modules)} do not reach the workers, because "
-            f"the import fails in a new process: {lines[-1] if lines else status}"
+            f"the workers will not see values that the script assigned in {', '.join(modules)}, "
+            f"because the import failed in a new process: {lines[-1] if lines else status}"
         )
         return None

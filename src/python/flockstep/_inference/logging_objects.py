@@ -47,7 +47,7 @@ def copy_of(value: object, notices: Notices, effect: str) -> Copy:
 
 def copy_filters(owner: logging.Filterer, logger: logging.Logger, notices: Notices) -> list[Copy]:
     return [
-        copy_of(each, notices, "the workers omit the lines that it would filter")
+        copy_of(each, notices, "the workers drop all log records that this filter would check")
         for each in owner.filters if not belongs_to_library(each, logger)
     ]
 

@@ -111,7 +111,8 @@ class StateReader:
             if part.is_reused and PartFingerprint(part.value).digest != part.digest:
                 self._notices.say(
                     f"the large value {label_of(path)} was changed in place, and later calls to "
-                    "submit missed the change; assign a new object, or pass it as an argument"
+                    "submit() did not detect the change; assign a new object instead, or pass the "
+                    "value as an argument"
                 )
         self._large.clear()
 
@@ -151,7 +152,9 @@ class StateReader:
             effect = "each worker has its own value instead of the script's"
         else:
             return
-        self._notices.say(f"{label_of(path)} differs at each import, so {effect}")
+        self._notices.say(
+            f"{label_of(path)} gets a different value each time its module is imported, so {effect}"
+        )
 
     def _add_settings(self, state: ScriptState) -> None:
         for name, value in changed_settings(self.initial.settings, self._notices.say).items():

@@ -157,5 +157,7 @@ def failure_of(reason: str, error: object) -> Json:
 def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
-        raise FlockstepError("E_USAGE", f"{len(data)} bytes exceed the limit of 1 MiB: use a file")
+        raise FlockstepError(
+            "E_USAGE", f"the content has {len(data)} bytes, but the limit is 1 MiB: use a file"
+        )
     return base64.b64encode(data).decode()

@@ -59,7 +59,9 @@ def effect_class_of(procedure: Procedure, default: str) -> str:
     if isinstance(procedure, (Journal, Marked)):
         return "journal" if isinstance(procedure, Journal) else "marked"
     if default in ("journal", "marked"):
-        raise FlockstepError("E_USAGE", f"the effect {default} requires a {default.title()} object")
+        raise FlockstepError(
+            "E_USAGE", f'with effect="{default}", each procedure must be a {default.title()} object'
+        )
     return default
 
 
@@ -99,7 +101,7 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "a state or an effect must be JSON of at most 1 MB: no tuples, arrays, bytes, NaN, "
-            "infinities or integers beyond 2**53",
+            "cannot store the procedure's state or effect: it must be JSON of at most 1 MB, "
+            "with no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
         )
     return parts.json

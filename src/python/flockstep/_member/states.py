@@ -118,8 +118,9 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
         if (parts := parts_unless_refused(state)) is None:
             raise FlockstepError("E_USAGE", text) from error
         warn(
-            f"warning: {text}, so its subclasses of dict, list and tuple become plain ones, and "
-            "shared objects become copies; define its classes and functions at the top level"
+            f"warning: {text}, so subclasses of dict, list and tuple are stored as their base "
+            "types, and shared objects become separate copies; define the state's classes and "
+            "functions at the top level of a module"
         )
         return parts
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})

@@ -155,7 +155,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict's keys do not match its marker")
+            raise ValueError("a dict has different numbers of keys and values")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -196,7 +196,7 @@ def _read_without_numpy(source: _Source, mark: Json) -> Any:
     if len(shape) == 1 and typecode:
         return _read_array(source, typecode, shape[0])
     raise FlockstepError(
-        "E_USAGE", f"received an array of {dtype} with shape {tuple(shape)}: install NumPy"
+        "E_USAGE", f"to receive an array of {dtype} with shape {tuple(shape)}, install NumPy"
     )
 
 

@@ -42,7 +42,9 @@ def shell_lines(checks: bool) -> str:
 
 def _prepend(variable: str, folder: str) -> str:
     if os.pathsep in folder:
-        raise FlockstepError("E_USAGE", f"{variable} cannot hold {folder}, which contains a colon")
+        raise FlockstepError(
+            "E_USAGE", f"cannot add {folder} to {variable}, because the path contains a colon"
+        )
     return f'export {variable}={shlex.quote(folder)}"${{{variable}:+:${variable}}}"'
 
 
@@ -72,8 +74,8 @@ def _command_folder() -> str:
     problem = "it is writable by others" if is_executable else "its commands are not executable"
     raise FlockstepError(
         "E_COMMAND",
-        f"PATH cannot use {_COMMANDS}, because {problem}, and no fallback directory is usable "
-        f"({'; '.join(causes)}); set XDG_CACHE_HOME to a private directory",
+        f"cannot add {_COMMANDS} to PATH, because {problem}, and no fallback directory is "
+        f"usable ({'; '.join(causes)}); set XDG_CACHE_HOME to a private directory",
     )
 
 

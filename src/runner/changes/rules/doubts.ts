@@ -21,7 +21,8 @@ export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run
         `${DIRECTORY_NAMES_MAX} entries or too many changes to track; ` +
         `pass it to --with if the command reads it, or to --makes if the command writes it`,
     gone.length > 0 &&
-      `missing or a dangling link: ${fewNames(gone)}; existing results that depend on this path are still reused`,
+      `cannot find ${fewNames(gone)} (missing or a dangling link); ` +
+        `existing results that depend on a missing path are still reused`,
   ].filter((text) => text !== false);
 
 /** Collects the paths to warn about for the results in the current selection. */

@@ -69,7 +69,8 @@ export const countUnreplacedResults = (
       else hasOthers = true;
     }
   const text =
-    `the last --rerun all did not finish, so this run keeps ${plural(count, 'result')} from before it; ` +
+    `the last --rerun all did not finish, so this run keeps ` +
+    `${plural(count, 'result')} that it had not yet replaced; ` +
     'to run every item again, pass --rerun all';
   return { count, hasOthers, text: count > reported ? text : null };
 };

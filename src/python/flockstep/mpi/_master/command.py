@@ -66,7 +66,8 @@ def _of_command(path: str, words: list[str]) -> Launch:
     if _hides_python_path(words, head):
         print(
             f"flockstep: warning: {words[0]} seems to replace or ignore PYTHONPATH, which the "
-            "ranks need to find this mpi4py; with another mpi4py, each would run as a singleton",
+            "ranks need in order to import flockstep's mpi4py; if they import another mpi4py, each "
+            "will run alone as rank 0 of 1",
             file=sys.stderr,
         )
     if head and not head.startswith((b"#!", _ELF)):
@@ -129,8 +130,8 @@ def _refuse_if_linked_with_mpi(path: str) -> None:
         return
     if found is not None:
         raise usage_error(
-            f"{path} is linked with a real MPI ({found[1].decode()}), so each rank would run as a "
-            "singleton; start it with the mpiexec of that MPI"
+            f"{path} is linked with a real MPI ({found[1].decode()}), so each rank would run "
+            "alone as rank 0 of 1; start it with the mpiexec of that MPI"
         )
 
 

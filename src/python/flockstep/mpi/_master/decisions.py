@@ -87,8 +87,8 @@ class Decisions:
         if not others:
             return ""
         return (
-            f"flockstep: warning: the collectives of {ranks_text(others)} on COMM_WORLD, or their "
-            f"roots, differ from those of rank {known[0][0]}, so the results may be wrong"
+            f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
+            f"COMM_WORLD, with the same roots, as rank {known[0][0]}, so the results may be wrong"
         )
 
     def _fail(self, failure: Failure | None) -> Failure:
@@ -132,7 +132,7 @@ class Decisions:
             self._has_warned = True
             doubt = (
                 "all ranks are waiting, so this is a deadlock unless another thread or a timer "
-                "acts"
+                "unblocks one of them"
             )
             self._say(f"flockstep: {doubt}\n{lines}".rstrip())
         return None

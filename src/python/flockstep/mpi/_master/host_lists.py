@@ -39,7 +39,9 @@ def _count_in(flag: str, entry: str) -> int | None:
     own_names = ("localhost", short_name(os.uname().nodename))
     if host != "127.0.0.1" and short_name(host) not in own_names:
         hint = "start `python -m flockstep.mpi` on each host, or omit this option in a Slurm job"
-        raise usage_error(f"this mpiexec does not provide {flag} with the host {host}; {hint}")
+        raise usage_error(
+            f"{flag} lists the host {host}, but this mpiexec accepts only the local host; {hint}"
+        )
     for name in ("slots|cpu|count", "max[-_]slots"):
         if found := re.search(rf"\s(?:{name})\s*=\s*(\S*)", entry):
             return count_of(flag, found[1])

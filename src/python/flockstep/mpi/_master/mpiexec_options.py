@@ -85,11 +85,11 @@ def _take_options(run: Options, program: Options) -> str | None:
         if name in ("V", "version"):
             return _VERSION
         if name == "check":
-            raise usage_error(f"this mpiexec does not provide {flag}; set {CHECK_VARIABLE}=1")
+            raise usage_error(f"this mpiexec does not support {flag}; set {CHECK_VARIABLE}=1")
         if name not in _VALUE_COUNTS:
             known = (f"--{each}" for each in _VALUE_COUNTS)
             hint = suggestion_for(flag, known) or "see mpiexec --help"
-            raise usage_error(f"this mpiexec does not provide {flag}; {hint}")
+            raise usage_error(f"this mpiexec does not support {flag}; {hint}")
         if equals:
             words.insert(0, value)
         count = 1 if name in _SETTINGS and words and "=" in words[0] else _VALUE_COUNTS[name]
@@ -146,5 +146,5 @@ def _map_by(run: Options, flag: str, value: str) -> None:
     if found := re.match(r"ppr:(\w+):node\b", policy):
         run.ranks_per_host = count_of(flag, found[1])
     elif re.search(r"^(ppr|seq|rankfile)|\b(nolocal|pe-list)\b", policy):
-        raise usage_error(f"this mpiexec does not provide {flag} {value}; use ppr:RANKS:node")
+        raise usage_error(f"this mpiexec does not support {flag} {value}; use ppr:RANKS:node")
     run.binds_several_cores = bool(re.search(r"\bpe=(?!1\b)", policy))

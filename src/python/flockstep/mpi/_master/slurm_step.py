@@ -63,7 +63,9 @@ def shares_of(options: Options, slots: Sequence[int]) -> list[int]:
     if per_host is not None:
         ranks = options.ranks or per_host * len(slots)
         if ranks > per_host * len(slots):
-            raise usage_error(f"{ranks} ranks do not fit on {len(slots)} hosts, {per_host} on each")
+            raise usage_error(
+                f"{ranks} ranks do not fit on {len(slots)} hosts with at most {per_host} per host"
+            )
         return [min(per_host, ranks - first) for first in range(0, ranks, per_host)]
     ranks = options.ranks or sum(slots)
     shares = [1] * min(ranks, len(slots))

@@ -82,7 +82,9 @@ def _blocks_of(options: Options, placement: Placement) -> Blocks:
         ranks = (0 if is_part_of_other_work() else sum(slurm_slots())) or processors_here()
     blocks = Blocks(ranks or placement.masters, placement.masters, options.block_ends)
     if blocks.ranks < blocks.masters:
-        raise usage_error(f"-n {blocks.ranks} is too few for {blocks.masters} masters")
+        raise usage_error(
+            f"-n {blocks.ranks} is too small: each of the {blocks.masters} masters needs a rank"
+        )
     if blocks.ends and len(blocks.ends) != blocks.masters:
         raise usage_error("another launcher's environment variables override srun's; unset them")
     return blocks

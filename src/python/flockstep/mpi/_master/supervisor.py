@@ -127,8 +127,9 @@ class Supervisor:
         if self._looks_for_real_mpi and not first.is_attached and has_real_mpi4py(first.child.pid):
             self._looks_for_real_mpi = False
             self._say(
-                f"flockstep: warning: {first.name} imported the real mpi4py, so each rank runs as "
-                "a singleton; its command must keep the first entries of PYTHONPATH"
+                f"flockstep: warning: {first.name} imported the real mpi4py, so each rank runs "
+                "alone as rank 0 of 1; make sure that your command keeps the entries that "
+                "flockstep puts at the start of PYTHONPATH"
             )
 
     def _stuck(self, activities: list[tuple[int, str]]) -> Stuck | None:

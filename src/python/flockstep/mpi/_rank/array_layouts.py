@@ -16,7 +16,11 @@ def subarray(
 ) -> Layout:
     for axis in _fastest_first(len(sizes), order):
         if not 0 <= starts[axis] <= starts[axis] + subsizes[axis] <= sizes[axis]:
-            raise MpiError(ERR_ARG, f"a subarray {subsizes} at {starts} does not fit into {sizes}")
+            raise MpiError(
+                ERR_ARG,
+                f"a subarray of shape {subsizes} starting at {starts} does not fit in an array of "
+                f"shape {sizes}",
+            )
         part = joined([(starts[axis] * layout.extent, layout.repeated(subsizes[axis]))])
         layout = part.resized(0, sizes[axis] * layout.extent)
     return layout
@@ -27,7 +31,7 @@ def darray(
     psizes: list[int], order: int,
 ) -> Layout:
     if math.prod(psizes) != size or not 0 <= rank < size:
-        raise MpiError(ERR_ARG, f"rank {rank} of {size} does not fit a grid {psizes}")
+        raise MpiError(ERR_ARG, f"rank {rank} of {size} does not fit the process grid {psizes}")
     for axis in _fastest_first(len(gsizes), order):
         ranks = 1 if distribs[axis] == DISTRIBUTE_NONE else psizes[axis]
         # The grid of the ranks has the order of C, whatever the order of the array.
@@ -44,7 +48,7 @@ def _block_length(distribution: int, argument: int, length: int, ranks: int) -> 
     if argument == DISTRIBUTE_DFLT_DARG or distribution == DISTRIBUTE_NONE:
         return least
     if argument < least:
-        raise MpiError(ERR_ARG, f"a block needs at least {least} elements, not {argument}")
+        raise MpiError(ERR_ARG, f"the block size in dargs must be at least {least}, not {argument}")
     return argument
 
 

@@ -44,7 +44,7 @@ def Compute_dims(nnodes: int, dims: Any) -> list[int]:
     free = [1] * given.count(0)
     rest, remainder = divmod(nnodes, math.prod(filter(None, given)))
     if nnodes < 1 or min(given, default=0) < 0 or remainder or (rest > 1 and not free):
-        raise MpiError(ERR_DIMS, f"{nnodes} ranks do not fill a grid {given}")
+        raise MpiError(ERR_DIMS, f"cannot arrange {nnodes} ranks in a grid with dimensions {given}")
     for factor in reversed(_prime_factors(rest)):
         free[0] *= factor
         free.sort()
@@ -66,5 +66,5 @@ def grid_for(size: int, dims: Iterable[int], periods: Any) -> Grid:
         periods = [bool(periods)] * len(dims)
     periods = integers_of(map(bool, periods), len(dims))
     if min(dims, default=1) < 1 or math.prod(dims) > size:
-        raise MpiError(ERR_ARG, f"{size} ranks cannot form a grid {dims}")
+        raise MpiError(ERR_ARG, f"{size} ranks cannot form a grid with dimensions {dims}")
     return Grid(dims, periods)

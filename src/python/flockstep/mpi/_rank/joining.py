@@ -25,7 +25,10 @@ def join() -> None:
     try:
         pipe = handover.take()
     except OSError:
-        _refuse(f"the command of rank {world.rank} closed the pipes to its master [E_USAGE]")
+        _refuse(
+            f"rank {world.rank} cannot reach its master, because the command that started it "
+            "closed the inherited pipes; keep inherited file descriptors open [E_USAGE]"
+        )
     if pipe is None:
         return
     if not world.has_master:
@@ -48,9 +51,9 @@ def _require_single_task() -> None:
     try:
         tasks = ask_launcher().tasks
     except FlockstepError as error:
-        _refuse(f"this process may be one of several tasks: {error}; {hint}")
+        _refuse(f"cannot tell whether a launcher started several tasks: {error}; {hint}")
     if tasks > 1:
-        _refuse(f"each of these {tasks} tasks would run as a singleton; {hint} [E_USAGE]")
+        _refuse(f"each of these {tasks} tasks would run alone as rank 0 of 1; {hint} [E_USAGE]")
 
 
 def _refuse(text: str) -> NoReturn:

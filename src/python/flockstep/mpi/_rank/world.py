@@ -63,7 +63,9 @@ class World:
 
     def engine(self) -> Engine:
         if self._engine is None:
-            raise MpiError(ERR_OTHER, "under flockstep.mpi, a child of a rank cannot communicate")
+            raise MpiError(
+                ERR_OTHER, "under flockstep.mpi, a child process of a rank cannot communicate"
+            )
         if self.is_finalized or not self.is_initialized:
             when = "after Finalize" if self.is_finalized else "before Init"
             raise MpiError(ERR_OTHER, f"a rank cannot communicate {when}")

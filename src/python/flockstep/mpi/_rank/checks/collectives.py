@@ -30,7 +30,8 @@ _UNLIKE = Mistake(
 _COUNTS_DIFFER = Mistake(
     "ranks disagree on the amount of data in a collective",
     "MPI requires equal amounts, and may hang, fail or leave part of the buffer unfilled",
-    "make the counts agree; parts of different sizes need a v variant with every rank's count",
+    "make the counts agree; for parts of different sizes, use a vector variant such as Gatherv "
+    "and pass every rank's count",
 )
 _OPERATIONS_DIFFER = Mistake(
     "ranks disagree on the operation of a reduction",

@@ -23,7 +23,7 @@ _FIELD_SPLIT = DTYPE_DIFFERS._replace(
     fix="use mpi4py.util.dtlib.from_numpy_dtype, which takes the offsets and extent from the dtype"
 )
 _COUNT_IN_ELEMENTS = Mistake(
-    "uses the array's length as the count of a smaller datatype",
+    "uses the array's length as the count, with a datatype smaller than the array's elements",
     "MPI transfers only the first part of the array",
     "omit the count and the datatype, or pass a slice if you mean that part",
 )
@@ -78,7 +78,10 @@ def _check_fields(buffer: Buffer, site: str) -> None:
     edges = {origin + at for at, _ in runs} ^ {origin + at + size for at, size in runs}
     for edge in sorted(edges):
         if 0 < edge < len(memory) and _is_within_number(dtype, edge):
-            fail(_FIELD_SPLIT, with_rank(f"{site} splits a field at byte {edge} of its array"))
+            fail(
+                _FIELD_SPLIT,
+                with_rank(f"{site} uses a datatype that splits an array field at byte {edge}"),
+            )
 
 
 def _is_within_number(dtype: Any, position: int) -> bool:

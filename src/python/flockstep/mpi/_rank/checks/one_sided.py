@@ -34,7 +34,7 @@ _MISALIGNED = Mistake(
 )
 _NEVER_FENCED = Mistake(
     "has no closing Fence",
-    "MPI need not transfer the data without it, even in a Barrier",
+    "MPI need not transfer the data until the next Fence; a Barrier is not enough",
     "call Fence again after the last transfer",
 )
 _RESULT_REUSED = Mistake(

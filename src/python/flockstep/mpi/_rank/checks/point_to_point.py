@@ -24,7 +24,7 @@ from .signatures import Signature, compare, signature_of
 _NOTE_CONTEXT = 8
 
 _TOO_LARGE = Mistake(
-    "an object is too large for its receive",
+    "an object is too large for its receive buffer",
     "mpi4py reserves the space before the message arrives, and fails with MPI_ERR_TRUNCATE",
     "use recv() without a buffer, or pass a larger one, as in irecv(bytearray(size))",
 )

@@ -27,7 +27,7 @@ def begin_access(window: Window, rank: int) -> None:
     if window.posts is not None and rank in window.posts:
         wait_for([window.posts[rank]])
     elif not (rank in window.locked or window.is_fenced or window.flavor == WIN_FLAVOR_SHARED):
-        raise MpiError(ERR_RMA_SYNC, f"an access to rank {rank} needs Fence, Lock or Start first")
+        raise MpiError(ERR_RMA_SYNC, f"call Fence, Lock or Start before accessing rank {rank}")
 
 
 class Epochs(WindowHandle):
@@ -90,7 +90,7 @@ class Epochs(WindowHandle):
     def Complete(self) -> None:
         window = self._require()
         if window.posts is None:
-            raise MpiError(ERR_RMA_SYNC, "Complete needs Start first")
+            raise MpiError(ERR_RMA_SYNC, "Complete was called without a matching Start")
         window.origin.flush(list(window.posts))
         for rank in window.posts:
             window.context.send(b"", rank, COMPLETED_TAG)
@@ -109,7 +109,7 @@ class Epochs(WindowHandle):
     def _completions(self) -> list[Receive]:
         completions = self._require().completions
         if completions is None:
-            raise MpiError(ERR_RMA_SYNC, "Wait and Test need Post first")
+            raise MpiError(ERR_RMA_SYNC, "Wait or Test was called without a matching Post")
         return completions
 
     def _lock(self, ranks: Sequence[int], is_exclusive: bool, assertion: int) -> None:

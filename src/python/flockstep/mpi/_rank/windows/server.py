@@ -34,7 +34,7 @@ def _ending_run_on_error() -> Iterator[None]:
     try:
         yield
     except Exception as error:
-        world.report_failure(1, f"failed to serve a window: {str(error) or repr(error)}")
+        world.report_failure(1, f"failed to handle a window access: {str(error) or repr(error)}")
         os._exit(1)
 
 

@@ -118,7 +118,7 @@ class _Access:
         is_checked = window.flavor != WIN_FLAVOR_DYNAMIC and self._size > 0
         if is_checked and not self._region.lies_within(0, size):
             start, end = self._region.offset + layout.true_lb, self._region.offset + layout.true_ub
-            text = f"bytes {start} to {end - 1} exceed the window of {size} bytes of rank {rank}"
+            text = f"bytes {start} to {end - 1} do not fit in the {size}-byte window of rank {rank}"
             raise MpiError(ERR_RMA_RANGE, text)
         begin_access(window, self._rank)
 
@@ -128,7 +128,7 @@ class _Access:
         if own is None or targets is None or code_of(own) != code_of(targets):
             raise MpiError(ERR_TYPE, "origin and target must use the same predefined datatype")
         if not op.is_predefined:
-            raise MpiError(ERR_OP, "a window accumulates only with predefined operations")
+            raise MpiError(ERR_OP, "accumulating into a window requires a predefined operation")
         if op != REPLACE:
             op.fold_for(targets)
         return targets
