@@ -120,7 +120,8 @@ export const changedOutputText = (names: readonly string[]): string | null => {
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;
   return (
-    `these paths changed since the last command ran: ${fewNames(shown.map((name) => escapeRawBytes(name)))}. ` +
+    `these paths changed since the last command ran: ` +
+    `${fewNames(shown.map((name) => escapeRawBytes(name)))}. ` +
     'They look like output, so a rerun will overwrite them. ' +
     'Declare them with --makes if they are output, or pass them to --with if they are input'
   );

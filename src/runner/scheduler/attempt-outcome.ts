@@ -280,7 +280,7 @@ export class AttemptOutcome {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
       ? 'the input counts as done because it reached --max-interruptions'
-      : 'the input will run again; raise the time limit, or set a --timeout that is shorter than it';
+      : 'the input will run again; raise the time limit, or set --timeout below that limit';
     this.warnOnce(
       'overrun',
       `the run reached its time limit before the executor finished ${printable(lease.name ?? lease.item)}: ` +
