@@ -95,8 +95,7 @@ const parseSeconds = (value: string): number | undefined => {
  */
 export const seconds = (min: number, max: number): ValueKind<number> => ({
   placeholder: 'S',
-  accepts:
-    `a duration from ${min} to ${max} seconds ` + `(written like 90, 30s, 10m, 2h, 1d or 1:30:00)`,
+  accepts: `a duration from ${min} to ${max} seconds (formats: 90, 30s, 10m, 2h, 1d, 1:30:00)`,
   range: `${min} to ${max}`,
   read: (value) => inRange(Math.round((parseSeconds(value) ?? NaN) * 1000), min * 1000, max * 1000),
 });
