@@ -17,7 +17,7 @@ test('the required file and process limits grow with the number of masters and w
   assert.equal(validateProcessLimits(one, { files: 256, processes: 100 }), null);
   assert.match(
     validateProcessLimits(one, { ...plenty, files: 64 }) ?? '',
-    /only 64 files .* need 96 \(ulimit -n 96\)/,
+    /the limit on open files is 64, .* need 96; raise it with ulimit -n 96/,
   );
   assert.match(
     validateProcessLimits({ masters: 1, workers: 64 }, { ...plenty, files: 256 }) ?? '',
@@ -43,7 +43,7 @@ const isRoot = process.getuid?.() === 0;
 const AS_OTHER_USER = 'setpriv --reuid=61234 --regid=61234 --clear-groups';
 
 for (const [limit, named, who] of [
-  ['-n 64', /^flockstep: only 64 files may be open at once here.*\[E_LIMIT\]/m, ''],
+  ['-n 64', /^flockstep: the limit on open files is 64, .*\[E_LIMIT\]/m, ''],
   ['-u 30', /^flockstep: this user may start only \d+ more processes.*\[E_LIMIT\]/m, AS_OTHER_USER],
 ] as const)
   for (const workers of ['1', '64'])

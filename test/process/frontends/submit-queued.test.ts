@@ -150,7 +150,7 @@ test('an item cancelled before any master starts is not run and keeps its sequen
   const { run, call, ran, counts, items } = setUp(context);
   await call(`flockstep submit --input in -- ${NOTE} {#} {/}`);
   assert.match(await call('flockstep cancel a z', 2), /has no item "z"/);
-  assert.match(await call('flockstep cancel b'), /b is cancelled; it was waiting/);
+  assert.match(await call('flockstep cancel b'), /b was cancelled while waiting/);
   assert.deepEqual(await counts(), [2, 0, 1]);
   assert.equal(await items(), 'a:waiting,b:failed,c:waiting');
   run('begin 1', 1);

@@ -246,7 +246,7 @@ test('options that sbatch rejects leave the queue unchanged, and flockstep why r
     (await call('flockstep why other', 1)).stdout,
     /before any node started: .*invalid partition/,
   );
-  assert.match((await call('flockstep add other ::: b', 75)).stderr, /submit it again first/);
+  assert.match((await call('flockstep add other ::: b', 75)).stderr, /submit the job again first/);
 });
 
 test('submitting the next batch job is retried after a failed connection to the Slurm controller', async (context) => {

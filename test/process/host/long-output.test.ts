@@ -42,7 +42,7 @@ test('long output is stored only once, and logs does not print a damaged output 
     NUMBERS.replace('149999', 'broken'),
   );
   const { stdout } = await command(['logs', output, 'a']);
-  assert.ok(stdout.includes('its file was removed, or is damaged') && !stdout.includes('broken'));
+  assert.ok(stdout.includes('output file was removed or is damaged') && !stdout.includes('broken'));
   const { stderr } = await command(['logs', output, 'a', '--json']);
   assert.match(stderr, /the end of 1 output stream is missing/);
 });
@@ -54,7 +54,7 @@ test('logs reports missing output if the output directory has been removed', asy
   rmSync(output, { recursive: true });
   const { status, stdout, stderr } = await command(['logs', '--dir', dir, 'a']);
   assert.equal(status, 0, stderr);
-  assert.match(stdout, /its file was removed.*\n--- exit 0/);
+  assert.match(stdout, /the stored output file was removed.*\n--- exit 0/);
 });
 
 test('logs shows the long output of every failed attempt without storing it twice', async (t) => {

@@ -211,7 +211,10 @@ test('logs prints 2 MB of output in full and reports truncation by --max-output'
     assert.equal(stream?.truncated, true, 'the record has the beginning');
   }
   const cut = await logsAfter(join(fixture.path, 'cut'), ['--max-output', '1500k']);
-  assert.match(cut, /--- stdout had 1988895 bytes, not all were kept; .*--max-output to keep more/);
+  assert.match(
+    cut,
+    /--- stdout had 1988895 bytes, but not all were kept; .*--max-output to keep more/,
+  );
   assert.doesNotMatch(cut, /stderr had/);
   const [result] = recordsIn(join(fixture.path, 'cut'), 'results');
   const { stdout, stderr } = result ?? {};

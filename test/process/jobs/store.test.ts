@@ -324,7 +324,7 @@ test('raising --max-output marks only truncated results as lost, even in an inde
   assert.equal(sh('cat ran'), '');
   assert.match(
     (await run('--max-output 1M')).stderr,
-    /1 result is lost: 9999 \(its output was cut/,
+    /1 result is lost: 9999 \(its output was truncated/,
   );
   await run('--max-output 1M --rerun changed');
   assert.equal(sh('cat ran'), '9999');

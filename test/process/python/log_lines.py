@@ -136,7 +136,7 @@ class LogLines(unittest.TestCase):
         self.assertEqual(lines("worker.log"), ["root 2"])
 
     def test_filters_formatters_and_captured_warnings_reach_the_worker(self) -> None:
-        self.assertIn("the workers omit the lines", python(FILTERED, TZ="JST-9").stderr)
+        self.assertIn("the workers drop all log records", python(FILTERED, TZ="JST-9").stderr)
         self.assertEqual(logged("job", "work(2)"), ["+0000 WORD ***", "CAREFUL"])
 
     def test_a_null_handler_silences_a_logger_that_reaches_no_other_handler(self) -> None:

@@ -15,7 +15,7 @@ const REPORTS = new Map([
   ['buffering', /block only because of --check/],
   ['changed', /a buffer changes while a nonblocking operation uses it/],
   ['overlap', /pending receives overlap in memory/],
-  ['large', /an object is too large for its receive/],
+  ['large', /an object is too large for its receive buffer/],
   ['uncommitted', /a datatype is used without Commit/],
   ['types', /sender and receiver disagree on the element type/],
   ['incomplete', /a request that receives data is never completed/],

@@ -163,7 +163,7 @@ early.start()
 early.join()
 ${IMPORT}subprocess.run(["mpiexec", "-n", "4", "sum.py"])
 child = subprocess.run([sys.executable, "sum.py"], capture_output=True, text=True)
-print("a child of a rank cannot communicate" in child.stderr)`,
+print("a child process of a rank cannot communicate" in child.stderr)`,
     });
     assert.deepEqual(lines, ['1', '3', '2', '2', '2', '4', 'True', 'in bin']);
   });
@@ -200,7 +200,7 @@ exec(sys.argv[1])`;
       ['mpirun --map-by PPR:1:socket sum.py', 2, /use ppr:RANKS:node/],
       ['mpirun --map-by slot:PE=2 sum.py', 2, /pass -n/],
       ['mpi --lock names sum.py', 2, /set FLOCKSTEP_LOCK instead/],
-      ['mpiexec -host localhost,other.invalid sum.py', 2, /-host with the host other/],
+      ['mpiexec -host localhost,other.invalid sum.py', 2, /-host lists the host other/],
       ['mpirun -n 2 "$PY" -m flockstep.mpi sum.py', 2, /already runs flockstep.mpi/],
       ['mpi --master 2 sum.py', 2, /did you mean --masters\?/],
       ['mpiexec -n2 sum.py', 2, /did you mean -n 2\?/],

@@ -123,7 +123,10 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
   test('mismatched collectives that do not deadlock produce a warning', async (context) => {
     const code = 'from mpi4py.MPI import COMM_WORLD as comm; comm.bcast(1, root=comm.rank)';
     const { stderr } = await launch(context, 1, ['-n', '2', '-c', code]).ended;
-    assert.match(stderr, /^flockstep: warning: the collectives of rank 1 on COMM_WORLD/);
+    assert.match(
+      stderr,
+      /^flockstep: warning: rank 1 did not call the same collectives on COMM_WORLD/,
+    );
   });
 
   const WAITS = [

@@ -142,7 +142,7 @@ class Scientific(unittest.TestCase):
 
     def test_a_large_array_is_stored_once_and_each_call_has_its_own(self) -> None:
         ran = python(ARRAYS)
-        self.assertRegex(ran.stderr, "^flockstep: .* a copy of the mapped array .*output.*\n$")
+        self.assertRegex(ran.stderr, "^flockstep: .* a copy of the memory-mapped array .*output.*\n$")
         sizes = [path.stat().st_size for path in pathlib.Path("flockstep-out/python").iterdir()]
         self.assertEqual(len([size for size in sizes if size > 2**16]), 4)
         rows = flockstep.Job("flockstep-out").results(unpickle=True)
@@ -178,7 +178,7 @@ class Scientific(unittest.TestCase):
                 self.assertEqual(pool.submit(model.use).result()[0], "script and worker")
                 model.FIT.update(weight=2)
                 self.assertEqual(pool.submit(model.predict).result(), 2)
-                self.assertIn("model.FIT.weight differs at each import", said.getvalue())
+                self.assertIn("model.FIT.weight gets a different value each time", said.getvalue())
                 model.TABLE[0] = 1
                 pool.submit(model.use)
                 model.size.register(str, len)

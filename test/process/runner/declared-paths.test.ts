@@ -175,7 +175,10 @@ test('an item owns its --makes path across runs, unless an edited table row take
     /overwriting fits\/ann \(.*--makes\), which was created for /,
   );
   await fit(3, ' --name {sample}');
-  assert.match((await fit(4, ' --name {sample}')).stderr, /created for different values of ann/);
+  assert.match(
+    (await fit(4, ' --name {sample}')).stderr,
+    /created for ann with different column values/,
+  );
   assert.doesNotMatch((await fit(4, ' --name {sample} --rerun all')).stderr, /overwriting/);
   assert.match((await fit(3, ' --name {sample} --rerun all')).stderr, /overwriting/);
 });
@@ -310,7 +313,7 @@ test('a run detects changes in a directory added to --makes later, and reports a
   shell.remove('ref.txt');
   symlinkSync('nowhere', join(shell.path, 'ref.txt'));
   const { stderr } = await shell.expect(0, `${line} --makes {case}`, script);
-  assert.match(stderr, /missing or a dangling link: ref.txt; /);
+  assert.match(stderr, /cannot find ref.txt \(missing or a dangling link\); /);
   assert.doesNotMatch(stderr, /in doubt/);
 });
 
@@ -377,7 +380,7 @@ test('a step that modifies an upstream result in place gets a warning, and backu
       'run --output tag --rerun changed --from draw',
       'echo tagged >>img/{1}',
     );
-    assert.match(tag.stderr, /modified img\/a in place, which is a result of draw/);
+    assert.match(tag.stderr, /modified img\/a, a result of draw, in place/);
   }
   assert.deepEqual(Object.keys(treeOf(shell, 'img')), ['a', 'a.yours']);
 });

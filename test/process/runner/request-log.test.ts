@@ -104,7 +104,7 @@ test('a job rejects requests once gc --retire has removed it', async (t) => {
   add.child.stdin?.end();
   const { status, stderr } = await add.ended;
   assert.equal(status, 75, stderr);
-  assert.match(stderr, /gc is retiring the job/);
+  assert.match(stderr, /`flockstep gc` is retiring the job/);
 });
 
 test('wait does not report success for a run that was rejected before it opened the job', async (t) => {

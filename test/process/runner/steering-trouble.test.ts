@@ -32,7 +32,7 @@ for (const [request, effect] of [
     const other = job.work(master(1));
     await job.untilBegun(2);
     await waitUntil(() => root.words().includes('inputs found'), 'the listing');
-    assert.match(await job.ask(request), /^flockstep: (2\.txt is cancelled|1 item added$)/m);
+    assert.match(await job.ask(request), /^flockstep: (2\.txt was cancelled|1 item added$)/m);
     assert.equal((await root.ended).status, null);
     await job.ask('stop --now');
     await other.ended;
@@ -44,7 +44,7 @@ for (const [request, effect] of [
     job.makeInputs('more', 'x');
     job.work('run --input in', DYING);
     await job.untilBegun(1);
-    assert.match(await job.ask(request), /^flockstep: (2\.txt is cancelled|1 item added$)/m);
+    assert.match(await job.ask(request), /^flockstep: (2\.txt was cancelled|1 item added$)/m);
     assert.match(await job.ask('status', 1), effect);
   });
 }
@@ -199,7 +199,7 @@ test(
     await terminal.until(/^q quit/m);
     assert.ok(isRunning(pid));
     terminal.keys('c', 'y');
-    await terminal.until(new RegExp(`${name} is cancelled`));
+    await terminal.until(new RegExp(`${name} was cancelled`));
     await waitUntil(() => !isRunning(pid), 'the command to end');
     assert.equal(job.began().length, 1);
     terminal.keys('p');

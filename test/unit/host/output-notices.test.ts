@@ -19,7 +19,7 @@ test('edited or deleted undeclared output is reported, even beyond the first ten
   assert.equal(await noticesOf(line), '');
   put('.', { 'l.txt': 'edited' });
   rmSync('b.txt');
-  assert.match(await noticesOf(line), /last command ran: b\.txt, l\.txt: they look like output/);
+  assert.match(await noticesOf(line), /last command ran: b\.txt, l\.txt\. They look like output/);
 });
 
 test('files matching a path prefix in the command count as output if they are newer than the job', async (t) => {

@@ -175,7 +175,7 @@ def children():
     for method in ("fork", "spawn"):
         with multiprocessing.get_context(method).Pool(1) as pool:
             ((seen, text),) = pool.map(in_child, [0])
-        assert seen == rank and "a child of a rank cannot communicate" in text
+        assert seen == rank and "a child process of a rank cannot communicate" in text
     code = "from mpi4py import MPI; print(MPI.COMM_WORLD.size)"
     assert subprocess.check_output([sys.executable, "-m", "flockstep.mpi", "-c", code]) == b"1\n"
     if rank == 0:
