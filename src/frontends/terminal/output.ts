@@ -176,10 +176,11 @@ export const printWarning = (text: string): void => void printNotice(`warning: $
  * subcommand, which the advice may refer to.
  */
 export const errorLine = (error: FlockstepError, command?: string): string => {
-  const message = printable(error.message).replace(/\.$/, '');
+  const message = printable(error.message);
+  const sentence = /[.?]$/.test(message) ? message : `${message}.`;
   const { remedy } = error.details;
   const advice = typeof remedy === 'string' ? printable(remedy) : remedyOf(error.code, command);
-  return `flockstep: ${message}.${advice === null ? '' : ` ${advice}`} [${error.code}]`;
+  return `flockstep: ${sentence}${advice === null ? '' : ` ${advice}`} [${error.code}]`;
 };
 
 /** The error line, wrapped to the width of a terminal, with a final newline. */
