@@ -8,7 +8,7 @@ import { inlineBytesOf, isCut, type Result } from '../../base/records/result.ts'
 
 export const TRUNCATED_OUTPUT: Loss = {
   state: 'lost',
-  reason: 'its output was truncated, and --max-output has since been raised',
+  reason: 'its output was cut, and --max-output now keeps more',
 };
 
 /** Truncation never splits a UTF-8 character, so it may drop up to this many extra bytes. */

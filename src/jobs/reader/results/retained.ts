@@ -14,7 +14,7 @@ import type { ItemResult } from './item-result.ts';
 export const AWAITS_RERUN = { state: 'outdated', stateReason: 'its rerun has not begun' } as const;
 export const RERUN_FAILED = {
   state: 'outdated',
-  stateReason: 'its rerun failed before the command started',
+  stateReason: 'its rerun has failed before the command started',
 } as const;
 /**
  * The state of a result for an older version of an input, which is listed in place of the new
