@@ -150,8 +150,8 @@ describe('a lock process', () => {
     const lock = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     locks.close();
-    assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was ended with its master/);
-    await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /is closed/));
+    assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was stopped during shutdown/);
+    await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /already been shut down/));
     await waitUntil(() => !isRunning(pid), 'the lock process to end');
   });
 });
@@ -213,7 +213,7 @@ describe('faults of a lock process', { skip: shimMissing }, () => {
     assertFailed(await hung, 'ELOCKHANG', /^flock did not return within 8000 ms/);
     assert.ok(performance.now() - startMs >= boundMs - 1);
     // All locks served by the killed process are lost, and the errors give the reason.
-    const lost = /was ended because flock did not return .* every lock that it held is lost/;
+    const lost = /was killed because flock did not return .* every lock that it held is lost/;
     assertFailed(await behind, 'ELOCKGONE', lost);
     assertFailed(await hanging.tryExclusive(), 'ELOCKGONE', lost);
     await assert.rejects(companion.close(), failsWith('E_LOCK', lost));

@@ -234,7 +234,7 @@ for (const [what, first, second, cause] of [
     'are too few',
     { size: 3, joinTimeoutMs: 5_000 },
     { size: 3, joinTimeoutMs: 3_600_000 },
-    /2 of 3 masters of run test are here|gave up/,
+    /2 of 3 masters of run test have started|gave up/,
   ],
   ['were told different sizes', {}, { size: 3 }, /--size [23]|gave up/],
   ['were told different options', {}, { maxAttempts: 7 }, /different options|gave up/],

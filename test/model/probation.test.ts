@@ -159,14 +159,14 @@ const loneAmong = (seed: number, bad: FaultPlan['locks'], joiners: readonly numb
     await job.assertUntouched();
     const warned = job.members[0]?.master.logLines.map(({ message }) => message);
     for (const message of messages) assert.ok(warned?.includes(message), 'both sides agree');
-    return messages.filter((message) => !message.includes('either mount may be at fault'));
+    return messages.filter((message) => !message.includes("either host's mount may be at fault"));
   });
 
 test('P-197: the only member is blamed if two joiners on different clients fail the lock proof against it', async (t) => {
   for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', 1, 20); seed += 1) {
     const blaming = await loneAmong(seed, [{ mode: 'client-local', client: 0 }], [1, 2]);
     assert.equal(blaming.length, 1);
-    assert.match(blaming[0] ?? '', /2 clients have failed against host-0/);
+    assert.match(blaming[0] ?? '', /2 clients have failed the lock test with host-0/);
     if (seed === 0) golden(t, blaming[0]?.replace(/host-[12]/, 'host-N') ?? '');
   }
 });
@@ -184,7 +184,7 @@ test('P-197: root is not blamed when joiners fail the lock proof because they mo
     await job.atWork();
     for (const client of [1, 2]) {
       const message = await refusalOf(job.join(client, mounted('nfs', 'vers=3,nolock')));
-      assert.match(message, /; its mount is at fault;/);
+      assert.match(message, /; the joining host's mount is at fault;/);
     }
     await job.assertUntouched();
   });

@@ -294,8 +294,8 @@ test('qualify exits with 65 and blames the overlay mount when masters on it cann
         return runQualification(options, { ...ports, identity }, control);
       });
     for (const [type, exitCode, text] of [
-      ['overlay', 65, /are here.*likely cause: An overlay belongs to one host/],
-      ['nfs4', 69, /are here(?!.*likely cause)/],
+      ['overlay', 65, /have started.*likely cause: An overlay file system is local to one host/],
+      ['nfs4', 69, /have started(?!.*likely cause)/],
     ] as const) {
       const exit = await endOf(type);
       assert.ok(exit.kind === 'returned');

@@ -38,7 +38,10 @@ for (const [name, faults] of SLOW)
   test(`${name}: a lock proof that times out exits with 75 and suggests --cluster-timeout`, async () => {
     for (const { exitCode, error } of await run(faults, 2_000)) {
       assert.deepEqual([exitCode, error?.code], [75, 'E_SLOW'], error?.message);
-      assert.match(error?.message ?? '', /too slow: after \d+\.\d s .*--cluster-timeout 2\.0 s/);
+      assert.match(
+        error?.message ?? '',
+        /had not finished after \d+\.\d s .*--cluster-timeout 2\.0 s/,
+      );
       assert.doesNotMatch(error?.message ?? '', /likely cause|mount/);
     }
     for (const { exitCode, error } of await run(faults, 120_000))

@@ -148,7 +148,7 @@ const isHonest = ({ exitCode, error }: MasterOutcome, lies: boolean, isBad: bool
  * [P-197].
  */
 const isRefusedByBadFounder = ({ exitCode, error }: MasterOutcome, clients: number): boolean => {
-  const [, root] = /shares no working lock with host host-(\d+)/.exec(error?.message ?? '') ?? [];
+  const [, root] = /do not work between it and host host-(\d+)/.exec(error?.message ?? '') ?? [];
   return exitCode === 65 && Number(root) >= clients;
 };
 

@@ -35,7 +35,7 @@ const entry = (severity: Severity, cause: string, remedy: string): DiagnosisEntr
 const MOUNT_DIAGNOSES = {
   'nfs-nolock': entry(
     'unfit',
-    'NFS is mounted with nolock: each client locks for itself.',
+    'NFS is mounted with nolock: locks are local to each client.',
     'Remount on every client without nolock (NFSv3 needs rpcbind and rpc.statd), or with vers=4.2.',
   ),
   'nfs-local-lock': entry(
@@ -104,13 +104,15 @@ const MOUNT_DIAGNOSES = {
   ),
   'gpfs-locks': entry(
     'remark',
-    'GPFS (Storage Scale) is reported to keep flock on each node, while fcntl locks span the cluster.',
-    'Jobs switch to fcntl by default; prove it with `flockstep qualify --lock fcntl` on two nodes.',
+    'On GPFS (Storage Scale), flock is reportedly local to each node, while fcntl locks span the ' +
+      'cluster.',
+    'Jobs switch to fcntl by default; test it with `flockstep qualify --lock fcntl` on two nodes.',
   ),
   'beegfs-locks': entry(
     'remark',
     'BeeGFS keeps flock and fcntl locks on each node unless its clients set tuneUseGlobalFileLocks.',
-    'Ask for tuneUseGlobalFileLocks = true on every client, or use --lock names.',
+    'Ask your administrator to set tuneUseGlobalFileLocks = true on every client, or use ' +
+      '--lock names.',
   ),
   'moosefs-no-bsd-locks': entry(
     'unfit',
@@ -136,11 +138,12 @@ const MOUNT_DIAGNOSES = {
   'afs-locks': entry(
     'remark',
     'AFS shows a changed file to others only when it is closed.',
-    'Prefer another file system for the coordination directory, or prove it with `flockstep qualify`.',
+    'Prefer another file system for the coordination directory, or test this one with ' +
+      '`flockstep qualify`.',
   ),
   overlay: entry(
     'unfit',
-    'An overlay belongs to one host: writes go to its local upper directory.',
+    'An overlay file system is local to one host: writes go to its upper directory.',
     'Use a directory of the shared file system itself; in a container, bind it in as a volume.',
   ),
   'memory-file-system': entry(
@@ -160,8 +163,10 @@ const MOUNT_DIAGNOSES = {
   ),
   'plan9-locks': entry(
     'remark',
-    'The host of this virtual machine handles the locks of a 9p mount, and often grants them all.',
-    'Mount the shared file system inside the virtual machine, or prove it with `flockstep qualify`.',
+    'On a 9p mount, locks are handled by the host of this virtual machine, which often grants ' +
+      'every request.',
+    'Mount the shared file system inside the virtual machine, or test this mount with ' +
+      '`flockstep qualify`.',
   ),
   'vm-shared-folder': entry(
     'unfit',
@@ -266,12 +271,12 @@ const PROBE_DIAGNOSES = {
   'lock-no-service': entry(
     'unusable',
     'No locks are available (ENOLCK): the lock service is missing, or its table is full.',
-    'NFSv3: start rpc.statd and rpcbind on client and server; nolock would only hide it.',
+    'NFSv3: start rpc.statd and rpcbind on client and server; nolock would only hide the problem.',
   ),
   'lock-unsupported': entry(
     'unusable',
-    'This mount has no flock (ENOSYS, EOPNOTSUPP).',
-    'Lustre: mount with -o flock; FUSE: turn its locks on; 9p: mount the shared file system itself.',
+    'This mount does not support flock (ENOSYS, EOPNOTSUPP).',
+    'Lustre: mount with -o flock; FUSE: enable locking; 9p: mount the shared file system directly.',
   ),
   'lock-failed': entry(
     'unusable',

@@ -65,7 +65,9 @@ const validateDeclaredPath = (
   const isShared = Object.values(values.shared ?? {}).some(
     (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),
   );
-  return isShared ? `--with names ${path}, so every item would depend on it` : null;
+  return isShared
+    ? `${path} is or lies inside a --with path, so every item would depend on it`
+    : null;
 };
 
 const countOfParents = (path: string): number => path.split('/').filter((it) => it === '..').length;

@@ -149,7 +149,7 @@ export class ViewRun {
     const failedGeneration = String((this.prover.renewal?.generation ?? 0n) + 1n);
     throw new FlockstepError(
       'E_CONTROL',
-      boundedText(`${change.text} (another master is silent)`),
+      boundedText(`${change.text} (noticed while another master was not responding)`),
       {
         details: { failedGeneration },
       },
@@ -167,7 +167,7 @@ export class ViewRun {
     if (!this.isCurrent) return 'the view has changed';
     if (!state.mayChange) return null;
     if (state.stage === 'finishing')
-      return this.isAwaitedLost() ? 'a master was lost at the end' : null;
+      return this.isAwaitedLost() ? 'a master was lost while the run was finishing' : null;
     return this.loop === null ? (failure.error?.message ?? null) : null;
   }
 

@@ -299,7 +299,8 @@ export class PeerRegister {
     if (this.damage === null) return;
     throw new FlockstepError(
       'E_RECORD',
-      `${this.directory.hostPath(this.path)}: ${this.damage}; stop its master and move the file away`,
+      `${this.directory.hostPath(this.path)}: ${this.damage}; ` +
+        'stop the master that writes this file, then move the file away',
     );
   }
 }

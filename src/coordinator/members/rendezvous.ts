@@ -217,7 +217,10 @@ const otherReleaseError = ({ directory }: RendezvousContext, other: string): Flo
  */
 const timeoutError = (context: RendezvousContext, why: string): FlockstepError => {
   const { trouble } = context.probation;
-  const cause = trouble === null ? '' : ` (its lock could not be proved with them: ${trouble})`;
+  const cause =
+    trouble === null
+      ? ''
+      : ` (the lock test with the running masters was inconclusive: ${trouble})`;
   const late = `${why} after ${Math.round(context.options.joinTimeoutMs / 1000)} s${cause}`;
   const full = context.lacksRoom?.() ?? '';
   if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);

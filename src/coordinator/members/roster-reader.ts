@@ -149,7 +149,7 @@ export const incarnationsInRoster = (names: readonly string[]): string[] =>
   names.map((name) => (name.endsWith('.json') ? name.slice(0, -5) : '')).filter(isIncarnation);
 
 export const checkStopped = ({ stopped }: RendezvousContext): void => {
-  if (stopped()) throw stoppedEarly('the masters had met');
+  if (stopped()) throw stoppedEarly('this master had joined the run');
 };
 
 /**

@@ -25,7 +25,7 @@ const PEER_REPORT_MS = 2 * HEARTBEAT_MS;
 const slowProofError = (result: ProofResult, clusterTimeoutMs: number): FlockstepError => {
   const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
   const why = `${result.error}; --cluster-timeout ${seconds(clusterTimeoutMs)}`;
-  const text = `too slow: after ${seconds(result.elapsedMs)} the lock was not proved yet (${why})`;
+  const text = `the lock proof had not finished after ${seconds(result.elapsedMs)} (${why})`;
   return new FlockstepError('E_SLOW', boundedText(text));
 };
 

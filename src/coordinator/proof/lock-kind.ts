@@ -45,7 +45,7 @@ const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => 
       momentaryErrnoIn,
     );
   const run = async (): Promise<string> =>
-    isOffered ? probes() : `the lock port of this program does not support ${kind}`;
+    isOffered ? probes() : `this program does not support --lock ${kind}`;
   const capability = { probe: run, roots: ports.roots, kind };
   return observeHost({ localError: null, capability, identity: ports.identity });
 };

@@ -64,9 +64,9 @@ const createProbationExchange = (side: ProbationSide, deadlineMs: number): Excha
   const isRoot = rank === EXAMINER;
   const other = new PeerRegister(directory, clock, isRoot ? invitation.candidate : invitation.id);
   const interrupted = (): string | null => {
-    if (signal.aborted) return 'the probation was ended';
+    if (signal.aborted) return 'the lock test was cancelled';
     const isSilent = other.silentForMs(clock.now()) > options.memberTtlMs * SILENCE_SHARE;
-    return isRoot && isSilent ? 'the candidate is silent' : null;
+    return isRoot && isSilent ? 'the joining master is not responding' : null;
   };
   // Use a plain sleep between polls. The master's shared `Wakeup` ends a sleep early whenever a
   // command exits, which would cause needless polls.
@@ -109,7 +109,7 @@ const examine = async (side: ProbationSide): Promise<ProbationDecision> => {
     ({ ok }) => (isSilent ||= !ok),
   );
   const terms = await exchangeTerms(exchange, side);
-  if (terms === null) return { kind: 'undecided', why: 'the other side did not answer' };
+  if (terms === null) return { kind: 'undecided', why: 'the other master did not answer' };
   const hosts = await exchangeFacts(exchange, {
     rank,
     identity: observation.identity,

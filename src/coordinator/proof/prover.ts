@@ -361,7 +361,7 @@ export class Prover {
       outageTimeoutOf(options) ??
       (result.generation === 0n ? options.clusterTimeoutMs : this.generationMs);
     const bounded = boundedBy(ports.clock, ports.clock.now() + storeMs);
-    await bounded('storing the evidence', () => evidence.store(result, visibility));
+    await bounded('recording the lock proof', () => evidence.store(result, visibility));
   }
 
   private async storeDelays(result: ProofResult): Promise<void> {

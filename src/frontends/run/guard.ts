@@ -178,8 +178,8 @@ export const exitWith = async (code: number): Promise<never> => {
   if (!hasCalls()) process.exit(code);
   const [call] = pooledCallsInProgress;
   const what = call
-    ? `the file call ${call.name} on ${printable(call.target.path)}`
-    : 'a file call';
+    ? `the file system call ${call.name} on ${printable(call.target.path)}`
+    : 'a file system call';
   killWith(
     `flockstep: ${what} has not returned; ended by SIGKILL (137) instead of exiting with status ${code}\n`,
   );

@@ -45,7 +45,7 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
   if (idleMs === 0 || values['fail-fast'] === true || (values.fuzzers ?? 0) > 0) return run;
   return async (options, ports, control) => {
     const idle = new AbortController();
-    const why = `nothing to do here for ${formatCompactDuration(idleMs)}`;
+    const why = `idle for ${formatCompactDuration(idleMs)}`;
     let isRoot = false;
     let sinceMs: number | null = null;
     const onEvent = (event: MasterEvent): void => {
@@ -60,7 +60,7 @@ export const leavingWhenIdle = (run: MasterRunner, values: FlagValues): MasterRu
     const outcome = await run(options, ports, { ...control, leave, onEvent });
     const hasLeft = outcome.othersGoOn === true && outcome.error?.code === 'E_INTERRUPTED';
     if (!idle.signal.aborted || !hasLeft) return outcome;
-    const message = `left with ${why}; the others continue`;
+    const message = `left after being ${why}; the others continue`;
     return { ...outcome, exitCode: 0, error: { code: 'E_INTERRUPTED', message } };
   };
 };

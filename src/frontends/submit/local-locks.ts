@@ -38,6 +38,6 @@ export const validateFirstNode = async (
   const found = optionThatKeepsLocal(mount, node.lock);
   if (found === null || !(await hasOtherNodes(submission, node))) return null;
   const { cause, remedy } = DIAGNOSES[found.code];
-  const refused = `host ${host} may not start a job for several nodes without --lock names`;
+  const refused = `host ${host} cannot start a multi-node job unless you pass --lock names`;
   return new FlockstepError('E_NOT_QUALIFIED', `${refused}: ${cause} (${found.detail}) ${remedy}`);
 };

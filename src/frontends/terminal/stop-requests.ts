@@ -105,7 +105,7 @@ export const listenForStopRequests = (parent: number | null, hasGrace = false): 
   const drain = new AbortController();
   const now = new AbortController();
   const request = (why: string): void => {
-    if (drain.signal.aborted) return now.abort(`${why}, the second request`);
+    if (drain.signal.aborted) return now.abort(`${why} (second stop request)`);
     const name = systemAtTimeLimit(why);
     drain.abort(
       name === undefined ? why : new TimeUp(`the ${name} job has reached its time limit`),
@@ -114,7 +114,7 @@ export const listenForStopRequests = (parent: number | null, hasGrace = false): 
   const remove = onStopSignals(request, hasGrace);
   // An orphaned process gets a new parent, so polling the parent's pid detects its death.
   const checkParent = (): void => {
-    if (process.ppid !== parent) drain.abort('the starting process is gone');
+    if (process.ppid !== parent) drain.abort('the parent process has exited');
   };
   const watch = parent === null ? undefined : setInterval(checkParent, PARENT_POLL_MS).unref();
   return {

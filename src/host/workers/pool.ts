@@ -62,6 +62,8 @@ import { COMMAND_DEFAULTS, type CommandOptions } from './command/options.ts';
 import { TIMER_MS_MAX } from '../process/clock.ts';
 import { outages } from '../fs/hangs/outages.ts';
 
+/** How messages refer to the worker host. */
+const HOST = 'the process that runs the commands';
 const START_MS_MAX = 30_000;
 /** How long the host may take to exit after a shutdown, in addition to the kill grace. */
 const EXIT_MS_MAX = 5000;
@@ -217,7 +219,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.starting = deferred();
     const started = this.starting.promise;
     this.expectReplyWithin(START_MS_MAX, () => {
-      if (this.starting !== null) this.fail(`worker host was not ready within ${START_MS_MAX} ms`);
+      if (this.starting !== null) this.fail(`${HOST} was not ready within ${START_MS_MAX} ms`);
     });
     this.spawnHost();
     this.resources?.open(this.hostPid);
@@ -403,10 +405,10 @@ export class HostedWorkerPool implements WorkerPool {
     this.host = host;
     // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
     void host.ended.then(({ status, signal, startError }) => {
-      if (startError !== null) return this.fail(`worker host: ${messageOf(startError)}`);
+      if (startError !== null) return this.fail(`cannot start ${HOST}: ${messageOf(startError)}`);
       const { cause, trace } = parseCrashOutput(host.stderrTail);
       if (status !== 0 && signal !== 'SIGKILL' && trace.length > 1) this.options.onCrash?.(trace);
-      this.fail(`worker host ended (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
+      this.fail(`${HOST} exited (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
     });
     // A process that the host left behind could hold its standard error open.
     void host.exited.then(() => host.process.stderr?.destroy());
@@ -426,19 +428,16 @@ export class HostedWorkerPool implements WorkerPool {
     if (parsed?.ok === true) return this.handle(parsed.message);
     this.quarantinedMessages++;
     const reason = parsed === null ? 'above the size limit' : parsed.reason;
-    this.options.onNotice(
-      'quarantined',
-      `invalid message from the process that runs the workers: ${reason}`,
-    );
+    this.options.onNotice('quarantined', `invalid message from ${HOST}: ${reason}`);
     if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
       this.feed({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
-    else this.fail(`worker host sent a malformed message (${reason})`);
+    else this.fail(`${HOST} sent a malformed message (${reason})`);
   }
 
   private handle(message: FromHost): void {
     switch (message.schema) {
       case 'flockstep-worker-ready-v1':
-        if (message.worker > this.size) return this.fail('worker host named an unknown worker');
+        if (message.worker > this.size) return this.fail(`${HOST} reported an unknown worker`);
         // Ignore a stale READY: an assignment was sent while it was in transit, so the worker is
         // busy again.
         if (this.assigned[message.worker - 1]?.length !== 0) return;

@@ -14,7 +14,8 @@ import { cachedStatus } from '../../host/fs/file-stamp.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export const REMEDY_FOR_CUT =
-  'run the step that printed it again with --rerun changed and a higher --max-output, or let it write into {out}';
+  'repeat the earlier step with --rerun changed and a higher --max-output, ' +
+  'or make its command write to {out}';
 
 /**
  * Padded to a multiple of the page size, which forces `wc -c` to read the file. For other sizes it

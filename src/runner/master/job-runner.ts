@@ -184,7 +184,7 @@ export class JobRunner implements MemberWork {
     if (kind !== 'quiescent' && !failures) this.finalCounts = await this.countsIfOver();
     await ledger?.stop();
     if (clean) return this.exitStatus(kind);
-    const text = `master ${rank}: a worker did not acknowledge its stop in time`;
+    const text = `master ${rank}: a worker did not stop in time during shutdown`;
     throw new FlockstepError('E_SHUTDOWN', text);
   }
 

@@ -188,9 +188,7 @@ export class JobWork {
         // If an immediate stop was requested, the worker process was killed on purpose.
         const isKilling = control.now.aborted || stopOf(this.lifecycle.state) === 'now';
         const code = isKilling ? 'E_INTERRUPTED' : 'E_WORKERS';
-        this.hooks.fatal(
-          cause ?? new FlockstepError(code, `the process that runs the commands exited: ${reason}`),
-        );
+        this.hooks.fatal(cause ?? new FlockstepError(code, reason));
       },
     });
   }

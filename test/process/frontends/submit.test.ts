@@ -208,7 +208,7 @@ const LOCALFLOCK = `NODE_OPTIONS=--import=${join(import.meta.dirname, '../target
 
 test('a node with host-local locks is rejected and reported, and the other nodes run the job', async (context) => {
   const { run, call, lines } = setUp(context);
-  const refusal = /host \S+ may not start a job[^]*\(localflock\)/;
+  const refusal = /host \S+ cannot start a multi-node job[^]*\(localflock\)/;
   await call(`flockstep submit --nodes 2 --input in -- sh -c 'echo {/} >>ran'`);
   assert.match(run(`${LOCALFLOCK} begin 1`, 65).stderr, refusal);
   assert.deepEqual([lines('ran'), lines('queue').length], [[], 1]);

@@ -73,7 +73,10 @@ test('a resumed job with a new item reports why its workers cannot start', async
   setMkfifo('exit 1');
   const withoutPipes = await run(...command, 'b');
   assert.equal(withoutPipes.status, 70);
-  assert.match(withoutPipes.stderr, /\nflockstep: worker host ended .*mkfifo.*E_CONTROL\]\n$/);
+  assert.match(
+    withoutPipes.stderr,
+    /\nflockstep: the process that runs the commands exited .*mkfifo.*E_CONTROL\]\n$/,
+  );
   assert.match(withoutPipes.stderr, /crashed\n {2}Error: .*\n +at /, 'the trace has its own lines');
   assert.doesNotMatch(withoutPipes.stderr, /in time/);
 });

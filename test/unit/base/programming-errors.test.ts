@@ -84,5 +84,9 @@ test('a worker host that cannot start for lack of descriptors is reported with i
     await pool.start({}).catch((error) => stdout.write(error.code + ' ' + error.message));`;
   const words = [process.execPath, '--input-type=module', '-e', program];
   const { stdout, stderr } = spawnSync('sh', ['-c', 'ulimit -n 256; exec "$@"', 'sh', ...words]);
-  assert.match(String(stdout), /^E_CONTROL worker host: .*EMFILE/, String(stderr));
+  assert.match(
+    String(stdout),
+    /^E_CONTROL cannot start the process that runs the commands: .*EMFILE/,
+    String(stderr),
+  );
 });

@@ -99,12 +99,15 @@ test('a stop before the masters have met cites --max-time if that was the cause'
   const clock = clockOf();
   const maxTime = { ms: MINUTE, why: '--max-time 60' };
   const { control, dispose } = withTimeLimit({ maxTime, timeoutMs: 0 }, clock, controlOf());
-  const early = stoppedEarly('the masters had met');
-  assert.equal(outcomeErrorOf(early, control)?.message, 'asked to stop before the masters had met');
+  const early = stoppedEarly('this master had joined the run');
+  assert.equal(
+    outcomeErrorOf(early, control)?.message,
+    'asked to stop before this master had joined the run',
+  );
   await clock.pass(MINUTE);
   assert.deepEqual(outcomeErrorOf(early, control), {
     code: 'E_INTERRUPTED',
-    message: 'stopped in time before the masters had met (--max-time 60)',
+    message: 'stopped in time before this master had joined the run (--max-time 60)',
   });
   dispose();
 });

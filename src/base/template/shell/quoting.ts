@@ -73,17 +73,17 @@ const plainWordsOnly = (where: string): ShellRestriction => ({
 });
 
 const quotedVariable: ShellRestriction['remedy'] = (placeholder) =>
-  `let the evaluated text expand a variable: export f=${placeholder}; eval '… "$f" …'`;
+  `pass it in a variable instead: export f=${placeholder}; eval '… "$f" …'`;
 const withoutDuplication: ShellRestriction['remedy'] = () => 'write >FILE 2>&1 instead of >&FILE';
 const numberFromProgram: ShellRestriction['remedy'] = (placeholder) =>
-  `let a program read it: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
+  `pass it to a program instead: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
 
 export const LIMITS = {
   aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
   arithmetic: refusing('in arithmetic', SPECIAL, numberFromProgram),
   backquotes: refusing('in backquotes', /[`\\]/),
   dollarQuotes: plainWordsOnly("in $'…'"),
-  duplicatedLater: refusing('in text that reaches >&', EXPANDS, withoutDuplication),
+  duplicatedLater: refusing('in text that may be used after >&', EXPANDS, withoutDuplication),
   // Empty text is rejected too, because the backslash would then escape the next character.
   escaped: refusing('after a backslash or a dollar sign', new RegExp(`^$|${SPECIAL.source}`)),
   evaluated: refusing('in text that is evaluated a second time', EXECUTES, quotedVariable),
@@ -94,18 +94,22 @@ export const LIMITS = {
   // `[key]=value`, by inserting an extra byte before it.
   keyedElement: refusing('in an array element with a subscript', /\p{Cc}/u),
   parameter: plainWordsOnly('in ${…}'),
-  subscript: refusing('in text that may reach arithmetic', EXECUTES_AS_NUMBER, numberFromProgram),
+  subscript: refusing(
+    'in text that may be evaluated as arithmetic',
+    EXECUTES_AS_NUMBER,
+    numberFromProgram,
+  ),
   unknown: refusing('where the quoting is ambiguous', SPECIAL),
   unnamedCommand: refusing(
     'after a command whose name is computed',
     EXECUTES,
     (text) => `let env start the program: env "$program" ${text}`,
   ),
-  unrecognised: refusing('in a word that is not known to be plain text', SPECIAL),
+  unrecognised: refusing('in a word that the shell may interpret', SPECIAL),
   variableName: refusing(
     'in the name of a variable',
     SPECIAL,
-    (text) => `make it a value: f=${text}`,
+    (text) => `use it as the value instead: f=${text}`,
   ),
 } as const;
 

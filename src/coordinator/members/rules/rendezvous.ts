@@ -92,7 +92,7 @@ const awaitEnd = ({ member }: PreviousMember, { run }: View): RendezvousDecision
 });
 
 const otherEpoch = (held: string, wanted: string): string =>
-  `--epoch ${wanted} is not the job of this directory, which is ${held}`;
+  `--epoch ${wanted} does not match the job in this directory, whose epoch is ${held}`;
 
 const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDecision | null => {
   if (previous === null) return null;
@@ -113,14 +113,14 @@ type Key = Pick<Roster, 'clusterKey'>;
 const otherKey = (roster: Key, self: Key): string => {
   if (roster.clusterKey === '') return 'was started without --cluster-key, this one with it';
   if (self.clusterKey === '') return 'was started with --cluster-key, this one without it';
-  return 'has a different cluster key than this master: the files must hold the same bytes';
+  return 'has a different cluster key than this master; use identical key files';
 };
 
 const otherOptions = (options: string): string =>
   `was started with different options than this master: ${options} must be equal`;
 
 const otherLock = (theirs: LockOption = 'flock', own: LockOption = 'flock'): string =>
-  `uses the lock ${theirs} and this master ${own}: all need the same --lock`;
+  `uses --lock ${theirs}, but this master uses --lock ${own}; give all masters the same --lock`;
 
 const checkAgreement = (
   self: Roster,
@@ -150,7 +150,8 @@ const checkAgreement = (
     if ((roster.rank === null) !== (self.rank === null))
       return refuse(
         'E_RENDEZVOUS',
-        `${describeCandidate(roster)}: either all masters get a rank or none`,
+        `either ${describeCandidate(roster)} or this master was started without a rank; ` +
+          'give a rank to all masters or to none',
       );
   }
   return null;
@@ -263,13 +264,15 @@ export const decideRendezvous = (snapshot: RendezvousSnapshot): RendezvousDecisi
   if (!isFollowing && live.length < self.size)
     return {
       kind: 'wait',
-      why: `${live.length} of ${self.size} masters of run ${self.run} are here`,
+      why: `${live.length} of ${self.size} masters of run ${self.run} have started`,
     };
   const unknown = previous?.members.find((entry) => entry.state === 'unknown');
   if (unknown !== undefined && previous !== null) return awaitEnd(unknown, previous.view);
   if (isFollowing) {
     const gatherer = self.rank === null ? 'another master' : 'rank 0';
-    const why = `waiting for ${gatherer} to gather the ${self.size} masters of run ${self.run}`;
+    const why =
+      `waiting for ${gatherer} to confirm that ` +
+      `all ${self.size} masters of run ${self.run} have started`;
     return { kind: 'wait', why };
   }
   if (self.rank !== null && self.rank !== 0)

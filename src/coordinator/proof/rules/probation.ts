@@ -98,13 +98,18 @@ export const mayBeRootsFault = (facts: ProbationFacts, failure: ProofFailure): b
  */
 const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
   const root = hostOf(facts, EXAMINER);
-  const remedy = 'stop the job and start it without that host';
+  const remedy = 'stop the job and restart it without that host';
   if (isLocalByOption(facts, CANDIDATE))
-    return isLocalByOption(facts, EXAMINER) ? 'both mounts are at fault' : 'its mount is at fault';
+    return isLocalByOption(facts, EXAMINER)
+      ? 'both mounts are at fault'
+      : "the joining host's mount is at fault";
   if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
   if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
-    return `${facts.failedClients} clients have failed against ${root}: unless all are mounted alike, ${remedy}`;
-  return 'either mount may be at fault, as the running masters use only one';
+    return (
+      `${facts.failedClients} clients have failed the lock test with ${root}; ` +
+      `unless all hosts use the same mount options, ${remedy}`
+    );
+  return "either host's mount may be at fault (only these two were tested)";
 };
 
 const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: string): string => {
@@ -112,11 +117,12 @@ const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: strin
   const parts =
     facts.clients > 1
       ? [
-          `${refused}: its lock fails against the running masters, whose locks are proved (${detail})`,
+          `${refused}: it failed a lock test that the running masters passed (${detail})`,
           suspicionText(suspicionBy(facts, [CANDIDATE], failure), onHost),
         ]
       : [
-          `${refused}: it shares no working lock with host ${hostOf(facts, EXAMINER)} (${detail})`,
+          `${refused}: locks do not work between it and host ${hostOf(facts, EXAMINER)} ` +
+            `(${detail})`,
           suspectOfTwo(facts, failure),
           causeBetweenTwo(facts, failure),
         ];

@@ -22,4 +22,5 @@ export const callDeadlineMs = (memberTtlMs: number): number =>
   Math.max(memberTtlMs + MARGIN_MS, DEADLINE_MS_MIN);
 
 export const hangText = (name: string, path: string, waitedMs: number): string =>
-  `the file call ${name} on ${printable(path)} has not returned for ${Math.floor(waitedMs / 1000)} s`;
+  `the file system call ${name} on ${printable(path)} ` +
+  `has not returned for ${Math.floor(waitedMs / 1000)} s`;

@@ -46,19 +46,21 @@ export const loadFlock = (load: () => { flockSync: FlockSync } = loadAddon): Flo
 /** What each errno of flock usually means on a shared mount, and which mount option to check. */
 export const FLOCK_ERRNOS: Readonly<Record<string, string>> = {
   EBADF:
-    'the descriptor is not open for writing, or the server dropped the lock (NFSv4 and SMB map ' +
-    'flock to a byte-range lock; MooseFS says so after a lost session)',
+    'the file is not open for writing (required on NFSv4 and SMB, where flock is a byte-range ' +
+    'lock), or the server dropped the lock (as MooseFS does after a lost session)',
   ENOLCK:
-    'no locks available: the lock service is not responding or its table is full (NFSv3: rpc.statd ' +
-    'and lockd on client and server; mount option nolock hides it by local locks)',
+    'no locks available: the lock service is not responding or its table is full (NFSv3: run ' +
+    'rpc.statd and lockd on client and server; nolock only hides the problem by making ' +
+    'locks local)',
   ENOSYS:
-    'this mount has no flock (Lustre: mount with -o flock, not -o noflock; FUSE: the file system ' +
-    'must implement it)',
+    'this mount does not support flock (Lustre: mount with -o flock, not -o noflock; FUSE: the ' +
+    'file system must implement it)',
   EOPNOTSUPP:
-    'this mount has no flock (Lustre: mount with -o flock; 9p and old clients: not supported)',
+    'this mount does not support flock (Lustre: mount with -o flock; 9p and old clients: ' +
+    'not available)',
   EIO: 'the server or the connection failed, or the lock was revoked (NFSv4: lease expired)',
   EINTR: 'interrupted repeatedly while waiting for the lock server',
-  ESTALE: 'the lock file or the export is gone on the server: mount it again',
+  ESTALE: 'the lock file or the export no longer exists on the server; remount the file system',
   ENOTCONN: 'the file system is disconnected (FUSE daemon or server gone): mount it again',
   EROFS: 'the file system is mounted read-only',
   ETIMEDOUT: 'the lock server did not answer (soft mount)',
@@ -97,7 +99,8 @@ const outcomeOf = (
   const errno = normalizeErrno(errnoOf(error) ?? 'unknown');
   if (CONTENDED.has(errno)) return { kind: 'contended' };
   if (errno === 'EINTR' && retries < INTERRUPTED_RETRIES_MAX) return null;
-  const meaning = FLOCK_ERRNOS[errno]?.replace('no flock', `no ${call}`) ?? messageOf(error);
+  const meaning =
+    FLOCK_ERRNOS[errno]?.replace('support flock', `support ${call}`) ?? messageOf(error);
   return { kind: 'failed', errno, text: boundedText(`${lockCallFailed(call, errno)}: ${meaning}`) };
 };
 

@@ -316,6 +316,6 @@ export class LockHelper {
       return;
     }
     const text = `${call.what} ${LOCK_TEXTS.notReturned} within ${boundMs} ms: ${LOCK_TEXTS.serviceHangs}`;
-    this.giveUp(`was ended because ${text}`, failure(HUNG, text));
+    this.giveUp(`was killed because ${text}`, failure(HUNG, text));
   }
 }

@@ -184,7 +184,7 @@ export class LockProcess implements LockPort {
 
   close(): void {
     this.#isClosed = true;
-    this.giveUp('was ended with its master');
+    this.giveUp('was stopped during shutdown');
   }
 
   /** Kills the current processes, including any hanging calls. The next call starts a new one. */
@@ -199,9 +199,9 @@ export class LockProcess implements LockPort {
    */
   readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
-    if (this.#isClosed) return fail('the lock port is closed');
+    if (this.#isClosed) return fail('the lock process has already been shut down');
     if (call.moves > MOVES_MAX)
-      return fail(`${call.moves} lock processes in a row ended before the call`);
+      return fail(`${call.moves} lock processes in a row exited before making the call`);
     this.#serving = this.#serving.filter((helper) => !helper.isGone);
     const free = this.#serving.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
@@ -210,7 +210,7 @@ export class LockProcess implements LockPort {
       free[0] ??
       this.#start() ??
       this.#serving.toSorted((a, b) => a.load - b.load)[0];
-    if (helper === undefined) fail(`${this.#processes} lock processes hang in the kernel`);
+    if (helper === undefined) fail(`${this.#processes} lock processes are stuck in the kernel`);
     else helper.submit(call);
   };
 

@@ -76,7 +76,8 @@ const REMEDIES: Readonly<Record<LocalOperation, string>> = {
   hard_link: 'use a file system with hard links',
   durable_unlink: 'check that files in the output directory may be removed',
   advisory_lock_exclusion:
-    'mount the file system so that its locks exclude between its clients (no nolock, local_lock or localflocks)',
+    'mount the file system so that locks work across hosts ' +
+    '(without nolock, local_lock or localflocks)',
   advisory_lock_release: 'mount the file system so that closing a file releases its lock',
 };
 
@@ -118,7 +119,11 @@ const failure = (stage: ProbeStage, error: unknown): FlockstepError => {
   const errno = typeof cause === 'string' ? cause : undefined;
   const full = errno !== undefined && NO_SPACE_ERRNOS.has(errno);
   const native = isFlockstepError(error) && error.code === 'E_NATIVE';
-  const advice = full ? 'free space or inodes there' : native ? null : remedyOf(stage, kind);
+  const advice = full
+    ? 'free up space or inodes on that file system'
+    : native
+      ? null
+      : remedyOf(stage, kind);
   const before = `shared filesystem capability probe failed during ${stage}: `;
   const after = advice === null ? '' : `; ${advice}`;
   // Truncate the cause, which may hold long paths, and never the advice.
@@ -158,13 +163,15 @@ const checkLink = async (source: string, target: string): Promise<void> => {
     if (!existsSync(target)) throw error;
   }
   const [first, second] = [source, target].map((path) => inodeOf(statSync(path, { bigint: true })));
-  if (first !== second) throw new Error(`${target} is not the file ${source}`, { cause: refused });
+  if (first !== second)
+    throw new Error(`${target} is not a hard link to ${source}`, { cause: refused });
 };
 
 const checkUnlink = async (path: string, directory: string): Promise<void> => {
   await unlinkIfPresent(path);
   await fsyncDirectory(directory);
-  if (readRegularFile(path, CONTENT_BYTES_MAX) !== null) throw new Error(`${path} is still there`);
+  if (readRegularFile(path, CONTENT_BYTES_MAX) !== null)
+    throw new Error(`${path} still exists after being removed`);
 };
 
 const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<void> => {

@@ -49,7 +49,7 @@ export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailW
       throw storeError(
         'write',
         file,
-        new Error('too many old files are still waiting to be removed'),
+        new Error('the file system is not removing old message files fast enough'),
       );
     const descriptor = createOwnFile(file, WRITE_FLAGS);
     existing.push(file);

@@ -115,13 +115,13 @@ const readLines = async (
 const whyNotItem = (values: readonly string[]): string | null => {
   const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
   return bytes > VALUES_BYTES_MAX
-    ? `has ${bytes} bytes, and a command takes ${VALUES_BYTES_MAX}`
+    ? `has ${bytes} bytes, but the limit for an item's values is ${VALUES_BYTES_MAX}`
     : null;
 };
 
 const whyNotRow = (columns: readonly string[], cells: readonly string[]): string | null => {
   const at = cells.findIndex((cell) => cell.includes('\0'));
-  return at < 0 ? whyNotItem(cells) : `its value of ${columns[at]} has a NUL character`;
+  return at < 0 ? whyNotItem(cells) : `has a NUL character in column ${columns[at]}`;
 };
 
 const encodingNotice = (file: string): string =>

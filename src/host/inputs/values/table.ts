@@ -17,6 +17,7 @@ import { splitRows, type LineRange } from './separated.ts';
 import { wellFormed, withNewlines } from './text.ts';
 import { readSheet } from './workbook.ts';
 import { parseJson } from '../../../base/strings/json.ts';
+import { plural } from '../../../base/strings/words.ts';
 import { checkSpaces } from './spaces.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
@@ -161,7 +162,10 @@ const buildTable = (
     const own = rowWidthOf(row);
     const beside = own > width ? extraValuesOf(row, top, width, names) : undefined;
     if (beside === null)
-      return { line, cells: `has ${own} values, and line ${top.line} names ${width} columns` };
+      return {
+        line,
+        cells: `has ${own} values, but line ${top.line} has only ${plural(width, 'column')}`,
+      };
     if (!isHandTyped && cells.length === width && columns.length === width) return { line, cells };
     const valueAt = (index: number): string => {
       const cell = cells[index] ?? '';

@@ -16,7 +16,7 @@ export const plateauText = (
   const features = last.features - atStop.features;
   if (features <= 0) {
     const time = plateauMs === null ? '' : ` for ${formatCompactDuration(plateauMs)}`;
-    return `stopped without new coverage${time} (--plateau)`;
+    return `stopped after finding no new coverage${time} (--plateau)`;
   }
   const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
   return `stopped by --plateau, but the work that was still running then found ${added}; use a longer --plateau`;

@@ -107,7 +107,8 @@ export const ensureJobRecord = async (
   if (shards !== null && job.shards !== shards)
     throw new FlockstepError(
       'E_RENDEZVOUS',
-      `${directory.hostPath(path)}: this job has shards = ${job.shards}, but this master was started with ${shards}`,
+      `${directory.hostPath(path)}: this job uses --shards ${job.shards}, ` +
+        `but this master was started with --shards ${shards}`,
       { details: { path, field: 'shards', expected: job.shards, received: shards } },
     );
   return job;

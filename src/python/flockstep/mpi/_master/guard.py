@@ -76,8 +76,9 @@ def watch_file_calls(deadline: float) -> None:
 
 def _kill_for(call: FileCall, seconds: float) -> None:
     line = (
-        f"flockstep: the file call {call.name} on {printable(call.path)} has not returned for "
-        f"{int(seconds)} s, so this master is killing itself with SIGKILL (exit 137)\n"
+        f"flockstep: the file system call {call.name} on {printable(call.path)} "
+        f"has not returned for {int(seconds)} s, "
+        "so this master is killing itself with SIGKILL (exit 137)\n"
     )
     try:
         # Standard error may be a file on the server that hangs.
