@@ -171,8 +171,8 @@ const createWriteModeControl = (
   new WriteModeControl({
     clock,
     option: options.carrier ?? 'auto',
-    // Read speed influences how the register is written. Fast reads count only on a local file
-    // system, because elsewhere they may come from a stale cache [P-17].
+    // Read speed influences how the register is written. Report reads as fast only on a local file
+    // system, because elsewhere a fast read may have come from a stale cache [P-17].
     readsQuickly: () =>
       ports.directory.keepsOwnTime?.() !== false && (ports.readsQuickly?.() ?? true),
     isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,

@@ -176,8 +176,9 @@ export class MasterLifecycle {
     this.dispatch({ kind: 'entered' });
     const { silence } = this;
     if (silence?.isBetweenViews !== true || !ridesOutOutages(this.firstMembership.options)) return;
-    // The master read this view first and missed its heartbeats afterwards, so it may have been
-    // evicted since. It must suspend again, although the view lists it as a member.
+    // The master missed its heartbeats while it was moving to this view, after it had read the
+    // view. The view lists it as a member, but a later one may already have evicted it, so it must
+    // suspend again.
     silence.isBetweenViews = false;
     this.suspend(silence.cause);
   }

@@ -211,9 +211,9 @@ export class MainLoop {
     const { peers, ports, options } = membership;
     const now = ports.clock.now();
     this.updateBackoff(now);
-    // A master that is woken while waiting for its peers polls ahead of schedule. It does not if
-    // reads are slow and calls are in progress: its calls to itself also wake the loop, and each
-    // would cause extra reads from the file server.
+    // A master that is woken while waiting for its peers polls ahead of schedule. The exception is
+    // when reads are slow and RPCs are in progress. The calls that a master makes to itself also
+    // wake the loop, so each of them would cause extra reads from the file server.
     const isEarlyPoll =
       this.isWoken &&
       this.isWaitingForPeers &&

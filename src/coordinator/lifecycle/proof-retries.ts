@@ -27,8 +27,8 @@ export class ProofRetries {
 
   static untilOutageTimeout(timeoutMs: number, cause: FlockstepError): ProofRetries {
     // The retries may have started because this master suspected that it had been evicted
-    // (E_EVICTED). It can only use up its retries by taking part in later views, which disproves
-    // that suspicion, so report E_CONTROL instead.
+    // (E_EVICTED). If it reaches the limit, however, it has taken part in later views, and so was
+    // not evicted after all. The error for that case therefore has the code E_CONTROL instead.
     const code = cause.code === 'E_EVICTED' ? 'E_CONTROL' : cause.code;
     const suffix = `; no proof succeeded within --outage-timeout (${formatCompactDuration(timeoutMs)})`;
     const failure = new FlockstepError(code, boundedWith(cause.message, suffix), { cause });

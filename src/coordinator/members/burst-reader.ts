@@ -24,10 +24,12 @@ import { capacityOf, decodeLine } from './rules/register.ts';
  */
 const BURST_FRAMES_MIN = 3;
 /**
- * The number of frames after which a burst counts as long. During a long burst, this master also
- * writes its own register in a way that suits its peers' direct reads, but transfers extra bytes. A
- * shorter burst does not justify that: direct reads save too little to offset refilling the file
- * system client's cache with the whole register afterwards.
+ * The number of frames after which a burst counts as long. While it reads a long burst, this master
+ * also changes how it writes its own register: one larger write both stores the frame and changes
+ * the file's length, which saves a request to the server [P-341].
+ *
+ * That does not pay off in a shorter burst. The file system client has to load the whole register
+ * back into its cache afterwards, which costs more than the direct reads of a few frames save.
  */
 const LONG_BURST_FRAMES_MIN = BURST_FRAMES_MIN + 2;
 /** A pause of this length ends a burst. It is a quarter of the shortest allowed member TTL. */

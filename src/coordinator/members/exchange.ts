@@ -50,7 +50,8 @@ export interface ExchangeContext extends Pick<ControlPorts, 'directory' | 'clock
 }
 
 /**
- * Intervals up to this length are delegated to `Wakeup.wait`, which adapts to the cost of a read.
+ * If the polling interval is this short or shorter, `Wakeup.wait` chooses how long to sleep
+ * instead, based on how expensive a read is.
  */
 const QUICK_POLL_MS = 5;
 /**
@@ -159,10 +160,12 @@ const publishDecision = async (
     own.update({ decision: { ...decision, records: [], recordsDigest } });
   }
   own.flush();
-  // Every peer has contributed to this phase, and so has read the previous payload file.
+  // The previous phase's payload file can be removed: every peer has sent its message for this
+  // phase, and so must already have read that file.
   const { recordsDigest: last = '' } = before ?? {};
   const now = own.current.decision?.recordsDigest;
-  // A failure is harmless, because `gc` removes leftover payload files with their writer's register.
+  // A failed removal is harmless, because `gc` removes leftover payload files together with their
+  // writer's register.
   if (!isFailed && last !== '' && last !== now)
     directory.remove(layout.payload(own.current.incarnation, last)).catch(ignoreFailure);
 };
@@ -171,7 +174,8 @@ const readPayloadFile = (context: ExchangeContext, digest: string): readonly obj
   const { directory } = context;
   let bytes: Uint8Array | null;
   try {
-    // Root announced the name, so it exists; a miss only means that it is not visible yet.
+    // Root's decision refers to this file, so the file exists. If it is not found, it is just not
+    // visible on this client yet.
     directory.listFresh(layout.payloads);
     bytes = directory.readFresh(
       layout.payload(context.peers.get(0).incarnation, digest),

@@ -148,7 +148,10 @@ export class PeerRegister {
     this.reconnection = { untilMs: this.movedAt + forMs, moves: this.moves + FRAMES_AFTER_OUTAGE };
   }
 
-  /** The silence after which the peer is lost: the TTL, and longer while it may be reconnecting. */
+  /**
+   * How long the peer may be silent before it counts as lost. This is the TTL, plus extra time if
+   * the peer may still be reconnecting to the file server after an outage.
+   */
   allowedSilenceMs(ttlMs: number): number {
     const { untilMs, moves } = this.reconnection;
     return this.moves < moves ? ttlMs + Math.max(0, untilMs - this.movedAt) : ttlMs;

@@ -113,8 +113,9 @@ export const NO_TOKEN = '0'.repeat(64);
  */
 const SEEN_MAX = 256;
 /**
- * A candidate answers only this many of the lowest-ranked members, which are first in line to
- * propose a view.
+ * A candidate shows the members of the latest view that it is alive by echoing the sequence numbers
+ * of their registers (see `heard`). It does so for only this many members: those with the lowest
+ * ranks, which are first in line to propose a view.
  */
 const ANSWERED_MAX = 16;
 

@@ -154,10 +154,11 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens the free lock of `rank`, creating its file if necessary. No other master locks this file,
-   * so `rank` must be able to. That rules out a file system that only appears to exclude contenders
-   * because it refuses every lock. A master on another client also opens the file, which forces the
-   * lock request to go to the server [P-85].
+   * Opens the file for the free lock of master `rank`, creating it if necessary. A free lock is one
+   * that no other master tries to take, so that master's request for it must succeed. This check
+   * rules out a file system that only appears to exclude contenders because it refuses every lock.
+   * A master on another client also opens the file, which forces the lock request to go to the
+   * server [P-85].
    */
   openFreeLock(rank: number): Promise<LockDescriptor> {
     const { epoch, view, locks } = this.#sources;

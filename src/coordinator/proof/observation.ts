@@ -52,7 +52,10 @@ export interface InputSources {
   readonly identity: IdentityPort;
 }
 
-/** Queries each source once, and continues with the others if one fails. */
+/**
+ * Collects this master's capability and client identity. Each is queried once, and a failure to get
+ * one does not prevent querying the other.
+ */
 export const observeHost = async (sources: InputSources): Promise<LocalObservation> => {
   const errors = sources.localError === null ? [] : [sources.localError];
   let full = false;

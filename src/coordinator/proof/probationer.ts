@@ -35,8 +35,9 @@ export class Probationer implements CandidateProbation {
   }
 
   /**
-   * This master's client identity. Root admits a joiner without probation if its client has already
-   * been verified. To prevent that after failed local probes, the identity is then empty.
+   * This master's client identity, or '' if its local file system probes failed. Root admits a
+   * joiner without probation if its client has already been verified, so a joiner whose probes
+   * failed must not report its client.
    */
   get client(): string {
     const { identity, localError } = this.context.observation;

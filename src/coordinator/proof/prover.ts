@@ -225,8 +225,9 @@ export class Prover {
       return this.proveKind(attempt, deadlineMs);
     });
     const lock = outcome.lock ?? 'flock';
-    // A proof that verifies a lock type makes that type final. So does an explicit request by any
-    // member, even if the lock is unverified, so that no joiner is admitted with a different type.
+    // The choice of lock type is final once a proof has verified that type. It is also final if any
+    // member asked for the type explicitly, even if the lock is still unverified. This prevents a
+    // joiner from being admitted with a different type.
     const isDecided = outcome.verified || reported.some((preference) => preference !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;

@@ -241,8 +241,8 @@ export class Renewal {
   }
 
   /**
-   * Runs the heartbeat once, without retry, because a failed one may be partly done. Returns its
-   * error or null [P-93].
+   * Writes the heartbeat that precedes each renewal. It is not retried, because a failed attempt
+   * may have partly taken effect. Returns the error message, or null on success [P-93].
    */
   private async tryHeartbeat(untilMs: number): Promise<string | null> {
     const { heartbeat, membership } = this.context;

@@ -318,9 +318,9 @@ export class ProofSteps {
       async () => read(),
       (found) => momentaryErrnoIn(Object.values(found).join()),
     );
-    // If any read method still returns stale data, retry until `untilMs`. This allows the nonce as
-    // much extra time to become visible as the messages of the `released` phase took to arrive
-    // [P-42].
+    // If any read method still returns stale data, retry until `untilMs`. The holder's value may
+    // take as long to become visible as any other write, so the extra time allowed equals the time
+    // that this master waited for the messages of the `released` phase [P-42].
     while (
       currentReadMethods(readings).length < READ_METHODS.length &&
       clock.now() + POLL_MS <= untilMs

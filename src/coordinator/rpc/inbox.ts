@@ -51,7 +51,10 @@ interface Entry {
   sinceMs: number;
   dueMs: number;
   pauseMs: number;
-  /** Whether a request of this name is executing, even if its text has changed since. */
+  /**
+   * True while a call with this name is executing, even if the announced text has changed since the
+   * execution began.
+   */
   isRunning: boolean;
   /** How many times its procedure has thrown. */
   throws: number;

@@ -101,8 +101,8 @@ export class MemberCallService {
   }
 
   /**
-   * Polls the registers at the RPC polling rate for as long as the bulletin reader is waiting or
-   * serving.
+   * Polls the registers at the RPC polling rate for as long as the bulletin reader is waiting for
+   * an answer or serving other members' requests.
    */
   expectBulletins(): void {
     this.mail.waiting.note();

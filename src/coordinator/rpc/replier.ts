@@ -7,8 +7,12 @@
  *
  *   admit -> run -> commit -> wait until durable -> apply `marked` effects -> publish the answer
  *
- * No answer is published before all changes up to it are durable. Requests that finish together
- * share one sync, and later requests run during that sync.
+ * A `marked` effect is a change outside the journal that a procedure has prepared, and that is
+ * carried out only after its description has been committed
+ * (docs/reference/calls.md#effect-classes).
+ *
+ * An answer is published only once its own changes and all earlier ones are durable. Requests that
+ * finish together share one sync, and later requests run during that sync.
  *
  * Each opening of the journal starts a new journal generation. If the journal fails, all changes
  * that are not durable are discarded, and the state is recovered in a new generation.

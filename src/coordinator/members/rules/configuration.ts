@@ -85,7 +85,8 @@ export const qualificationDigest = (configuration: {
     '--member-ttl': configuration.memberTtlMs,
     '--cluster-timeout': configuration.clusterTimeoutMs,
     '--renew': configuration.renewals,
-    // Use the values of a job that sets no retry or memory options, so that a mismatch with such a
-    // job does not name these options.
+    // These options do not apply to a master that only proves the lock. Use the values of a job
+    // that sets none of them, so that `differingOptions` does not list them when it compares this
+    // digest with such a job's.
     'the options for retries and memory': [undefined, [], false, []],
   });

@@ -54,7 +54,10 @@ export type RendezvousDecision =
   | {
       readonly kind: 'wait';
       readonly why: string;
-      /** The wait is for a member of the previous view, and ends within the member TTL [P-19]. */
+      /**
+       * Set if the candidate is waiting for a member of the previous view to time out. Such a wait
+       * ends within the member TTL [P-19].
+       */
       readonly untilGone?: true;
     }
   | { readonly kind: 'propose'; readonly members: readonly Member[] }

@@ -383,8 +383,9 @@ export const verifySeries = (
         `${name}: should not exist, because lock proof ${prior.key.generation} of the same view failed`,
       );
     // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a long series has a
-    // gap after its first record. Half that number counts as long, because a running job may remove
-    // records while they are being read.
+    // gap after its first record. Allow that gap in any series of more than half that many records:
+    // a running job may remove records while they are being read, so fewer may be found than were
+    // retained.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
     if (!mayFollowGap && key.generation > prior.key.generation + 1n)
       found.push(

@@ -220,8 +220,9 @@ export const failedAtFirst = (state: RenewalState, elapsedMs: number): RenewalSt
 });
 
 /**
- * The metrics that a master reports once. Generations restart in each view, so earlier views are
- * summed separately. `before` holds the metrics of the previous view.
+ * The renewal metrics that a master reports when it ends. Generation numbers restart in each view,
+ * so the main fields cover only the current view, and `earlier` sums up the views before it.
+ * `before` holds the metrics of the previous view.
  */
 export const renewalMetrics = (
   state: RenewalState,

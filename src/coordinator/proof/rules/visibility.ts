@@ -41,7 +41,11 @@ export type VisibilityStep =
       readonly kind: VisibilityKind;
     };
 
-/** Eight phases per representative: prepare, prime, and a write and a read for each kind. */
+/**
+ * Lists the steps of the test. Each representative's turn as the writer has eight: it creates its
+ * files (`prepare`), the readers cache them (`prime`), and then there is a write and a read for
+ * each of the three kinds of write.
+ */
 export const visibilitySteps = (representatives: readonly number[]): VisibilityStep[] =>
   representatives.flatMap((writer): VisibilityStep[] => [
     { phase: `visibility-${writer}-prepare`, writer, act: 'prepare' },

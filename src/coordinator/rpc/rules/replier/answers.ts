@@ -125,8 +125,9 @@ export const bodyRefused = (state: ReplierState, call: Addressee, body: ReplyBod
   answer(state, 'refusal', call, { accepted: SUCCESS, body });
 
 /**
- * Refuses a request that may or may not have been executed. Uses BADSESSION, because DEADSESSION
- * would promise that it was not executed.
+ * Refuses a request that may or may not have been executed. The status is BADSESSION, which the
+ * caller reports as the outcome `unknown`. DEADSESSION would be wrong here, because it tells the
+ * caller that the request was not executed.
  */
 export const inDoubt = (
   state: ReplierState,

@@ -11,6 +11,11 @@
  *
  * A run that cannot finish ends with `abandon` or `markInDoubt` instead.
  *
+ * How a procedure is handled depends on its effect class (docs/reference/calls.md#effect-classes).
+ * A `journal` procedure changes state that is stored in the table. A `marked` procedure prepares an
+ * external effect, which is applied after the commit. An `outside` procedure has an external effect
+ * while it runs, and so must never run twice.
+ *
  * `journal` procedures and control steps modify the table immediately, so the driver must not yield
  * between the first such step and `finish`. Only steps of those two kinds may therefore follow one;
  * any other fails with NOT_ONLY_OP.

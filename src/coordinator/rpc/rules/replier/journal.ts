@@ -17,7 +17,10 @@ import type { CallTable, CallTableChange } from './table.ts';
 export interface LineScope {
   readonly clients: readonly string[];
   readonly sessions: readonly string[];
-  /** The `journal` procedures whose state it changes. */
+  /**
+   * The procedures whose state the line changes. Only procedures of the effect class `journal` keep
+   * state here (docs/reference/calls.md#effect-classes).
+   */
   readonly procedures: readonly string[];
 }
 

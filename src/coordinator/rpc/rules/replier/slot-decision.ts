@@ -23,7 +23,8 @@ export interface SlotRecord {
    * - running: admitted, with no outcome yet.
    * - done: `body` is the cached reply.
    * - uncached: done, but the reply was not cached.
-   * - in-doubt: an `outside` effect may or may not have happened, and the request never runs again.
+   * - in-doubt: a procedure with an external effect (effect class `outside`) did not finish, so the
+   *   effect may or may not have happened. The request never runs again.
    */
   readonly state: 'free' | 'running' | 'done' | 'uncached' | 'in-doubt';
   /** The digest of that request's content, or '' if the slot was never used. */

@@ -6,6 +6,10 @@
  * its sequence id, effect and reply become durable together or not at all. execution.ts decides
  * which changes a request makes, and coordinator/rpc/journal.ts stores them.
  *
+ * The table also holds data for two effect classes of procedures
+ * (docs/reference/calls.md#effect-classes): the state of each `journal` procedure, and the external
+ * effects that `marked` procedures have committed but may not have applied yet.
+ *
  * The table is modified in place, because a copy per call would be too slow.
  */
 import { check } from '../../../../base/errors/assert.ts';

@@ -76,7 +76,8 @@ const takeOk = (work: Transition, out: Outstanding, reply: UnsealedReply): void 
   work.state.session = { ...work.session, lastReplyAt: work.now };
   work.state.attempts = 0;
   release(work, out, true);
-  // If the probe used up the sequence id, the original call can never be executed.
+  // If this reply answers a probe, then the probe has used up the original call's sequence id, so
+  // that call can never be executed.
   if (isOfHeader) refuse(work, out, 'SEQ_MISORDERED');
   else takeBody(work, out, body);
   if (reply.header?.dead === true)

@@ -108,8 +108,8 @@ export const noteAttempt = (work: Transition, status: string, text: string): voi
       status,
       `could not open a call session after ${attempts - 1} attempts: ${text}`,
     );
-  // Two failures are normal after the peer has lost its state (first the session is unknown, then
-  // the client), so they need no backoff.
+  // The first two failures need no backoff, because they are normal after the peer has lost its
+  // state: it first fails to recognize the session, and then the client id.
   work.set({ attempts, openAt: attempts <= 2 ? work.now : work.backOff(attempts - 3) });
 };
 

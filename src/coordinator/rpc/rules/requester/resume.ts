@@ -40,8 +40,9 @@ const pendingCallOf = (id: number, steps: readonly CallStep[]): PendingCall | nu
         cacheThis: true,
         deadlineAt: Infinity,
         notBefore: 0,
-        // This flag means that the call may have run in an earlier, lost session. A resumed call
-        // continues in the session in which it was recorded.
+        // `mayHaveRun` is only for a call that may have run in an earlier session that was lost.
+        // That does not apply to a resumed call, which continues in the session in which it was
+        // recorded.
         mayHaveRun: false,
       };
 
