@@ -1,9 +1,10 @@
 /**
  * The exports of the library.
  *
- * A master installs no signal handler and never exits the process. The masters of one process share
- * caches, limits on I/O and a progress listener. An AbortSignal stops a master, and it always ends
- * with an outcome that has a code of ERRORS.
+ * A master installs no signal handlers and never exits the process. Masters in the same process
+ * share caches, I/O limits and a progress listener. A master can be stopped with an AbortSignal.
+ * However it ends, it reports an outcome (`MasterOutcome`), and any error in that outcome has one
+ * of the codes in `ERRORS`.
  */
 export * from './group.ts';
 export { openQualificationHost, type QualificationHostOptions } from './library/api/host.ts';

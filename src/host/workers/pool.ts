@@ -171,7 +171,10 @@ export class HostedWorkerPool implements WorkerPool {
   private host: Child | null = null;
   private outbox: MessageBatcher | null = null;
   private events: WorkerEvents | null = null;
-  /** Settles `start`. Null once every worker has been ready. */
+  /**
+   * Settles the promise returned by `start`. Null once every worker has reported ready at least
+   * once.
+   */
   private starting: Deferred | null = null;
   /** Set while the `--setup` command runs. */
   private onSetupResult: ((result: CommandResult) => void) | null = null;
@@ -403,14 +406,16 @@ export class HostedWorkerPool implements WorkerPool {
     const { spare, hostProgram } = this.options;
     const host = spare?.take() ?? startHostProcess(hostProgram);
     this.host = host;
-    // `ended` follows the last byte of the pipe, so results sent before a crash are delivered.
+    // `host.ended` resolves only after the pipe from the host has been read to its end, so results
+    // that the host sent before a crash are still delivered.
     void host.ended.then(({ status, signal, startError }) => {
       if (startError !== null) return this.fail(`cannot start ${HOST}: ${messageOf(startError)}`);
       const { cause, trace } = parseCrashOutput(host.stderrTail);
       if (status !== 0 && signal !== 'SIGKILL' && trace.length > 1) this.options.onCrash?.(trace);
       this.fail(`${HOST} exited (${signal ?? `status ${status}`})${cause && `: ${cause}`}`);
     });
-    // A process that the host left behind could hold its standard error open.
+    // Close our end of the host's standard error, which a process that the host left behind could
+    // otherwise keep open.
     void host.exited.then(() => host.process.stderr?.destroy());
     // If spawning failed with EMFILE or ENFILE, Node has created no pipes.
     if (host.process.stdio === undefined) return;

@@ -13,7 +13,10 @@ import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 import { monotonicMs } from './messages.ts';
 
 export class RunPermit {
-  /** True while another master may be running the same items. */
+  /**
+   * True while the permit is expired. This master may then have been dropped from the view, so
+   * another master may be running the same items.
+   */
   hasExpired = false;
   private readonly directory: string | undefined;
   private readonly onChange: () => void;

@@ -120,7 +120,8 @@ export class Replacement {
    *
    * A successor counts towards the site's job limit while its predecessor is still running. When
    * several masters hit that limit together, only the master with the newest ticket retries, and
-   * the others exit to make room. Its successor later requests replacements for their nodes.
+   * the others exit to make room. That master's successor later requests replacements for the nodes
+   * that the others gave up.
    */
   private async roundsAfter(error: FlockstepError): Promise<number> {
     const { submission } = this;

@@ -74,9 +74,9 @@ export class OwnTicket {
   }
 
   /**
-   * Releases the node because the job is paused, then checks whether it still is. A concurrent
-   * `resume` may have counted this batch job as running and not replaced it, so this batch job must
-   * then arrange its own replacement.
+   * Releases the node because the job is paused, then checks whether the job is still paused. A
+   * concurrent `resume` may have counted this batch job as running and not replaced it, so this
+   * batch job must then arrange its own replacement.
    */
   async leaveForPause(): Promise<void> {
     this.leaving.log('the job is paused: this node is released until you run `flockstep resume`');

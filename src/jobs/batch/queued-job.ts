@@ -76,7 +76,10 @@ function* withQueued(
 
 export class QueuedJob {
   readonly submission: StoredSubmission;
-  /** The job before this submission. Null if there is no ledger. */
+  /**
+   * A reader of the job's ledger, which does not reflect this submission yet. Null if there is no
+   * ledger.
+   */
   readonly job: JobReader | null;
   /**
    * The latest position and state of the job's log of requests (`add`, `cancel` and so on) when

@@ -40,9 +40,9 @@ export interface Reconcilable {
   /** The path of the batch script on this host. */
   readonly script: string;
   readonly isClosed: boolean;
-  /** Whether one of its batch jobs has ever started. */
+  /** Whether any of the submission's batch jobs has ever started. */
   readonly hasBegun: boolean;
-  /** The variables that its batch jobs get, if they are not those of this process. */
+  /** The environment for the submission's batch jobs. Defaults to that of this process. */
   readonly environment?: NodeJS.ProcessEnv | undefined;
   /**
    * The desired node count and batch options. Null for a submission in the oldest stored format

@@ -114,7 +114,10 @@ const isClosedAt = (directory: SharedDirectory, number: number): boolean =>
     (name) => name === SUBMISSION_FILES.closed || name === SUBMISSION_FILES.end,
   );
 
-/** The numbers of the submissions that no batch job needs any more. */
+/**
+ * Returns the numbers of the closed submissions whose files no batch job needs any more. A closed
+ * submission is omitted if an open one continues it (follow-up.ts).
+ */
 export const closedSubmissions = (directory: SharedDirectory): number[] => {
   const all = (directory.listFresh(layout.submissions) ?? []).map(Number).filter((n) => n > 0);
   const closed = all.filter((number) => isClosedAt(directory, number));

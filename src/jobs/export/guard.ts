@@ -37,7 +37,7 @@ export const exportDigestOf = (
     : digestOfBytes(bytesOfText(content.target), LINK);
 
 export class ExportGuard {
-  /** The user's files that stayed where they were. */
+  /** The paths of the user's files that the export left in place. */
   readonly kept = new Set<string>();
   /** The new paths of the user's files that were in the way. */
   readonly moved: string[] = [];

@@ -300,7 +300,10 @@ export class ExportTree {
     );
   }
 
-  /** Removes a file, link or empty directory, and its parents below `kept` that become empty. */
+  /**
+   * Removes a file, link or empty directory, and then any parent directories that become empty.
+   * Stops at the directory `kept`, which is never removed.
+   */
   remove(path: string, kept = '.'): void {
     try {
       const status = this.statusOf(path);

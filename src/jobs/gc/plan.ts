@@ -7,7 +7,10 @@ import type { Collection } from '../../base/records/generated/collection.ts';
 export interface CollectionPorts extends JobPorts<SharedDirectory> {
   /** The output directory, or null to leave the attempts' staging files in it untouched. */
   readonly output: Pick<SharedDirectory, 'listFresh' | 'hostPath'> | null;
-  /** Removes a file or a tree by its host path, and notes successes and failures in `budget`. */
+  /**
+   * Removes a file or a tree, given its path on this host. `budget` limits how many files a
+   * collection may remove and for how long, and records the successes and failures.
+   */
   readonly removeTree: (path: string, budget: CollectionBudget) => Promise<void>;
 }
 

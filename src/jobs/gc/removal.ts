@@ -129,12 +129,15 @@ export class Removal {
     this.bin = outputLayout.bin(this.name);
   }
 
-  /** Steps 2 to 5. Subtracts what it removes from each part's usage. */
+  /**
+   * Performs steps 2 to 5 for the files in `parts`, each of which holds the files that one `gc`
+   * option removes. The size of each removed file is subtracted from its part's disk usage.
+   */
   async perform(parts: readonly Removable[], end: LogEnd): Promise<void> {
     const { output, clock } = this.ports;
-    // History files and `.out` paths have names that no later run reuses, so they can be unlinked
-    // without the bin. They are removed first, because creating the bin and the log entry needs
-    // disk space.
+    // Old result records in `history/`, and the saved {out} directories of failed attempts
+    // (`*.out`), have names that no later run reuses, so they can be unlinked without the bin. They
+    // are removed first, because creating the bin and the log entry needs disk space.
     const needsNoFence = (path: string): boolean =>
       path.startsWith(outputLayout.history) || path.endsWith('.out');
     for (const part of parts)

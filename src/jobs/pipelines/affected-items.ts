@@ -8,7 +8,7 @@ import { itemSourcesOf } from './step.ts';
 /** Returns why the result for this input is outdated, or undefined if it is not affected. */
 export type WhyAffected = (input: InputFacts) => string | undefined;
 
-/** The results of an earlier job that its next run will replace. */
+/** The results of an upstream job that its next run will replace. */
 export interface ReplacedResults {
   readonly items: Map<string, Pick<Named, 'parameters'> & { readonly reason: string }>;
   /**

@@ -32,7 +32,7 @@ interface DoneItem {
   readonly parameters: Parameters;
 }
 
-/** A step's items have no input file. */
+/** Dummy file metadata, because a step's items have no input file. */
 const NO_FILE = { bytes: 0, modifiedNs: '0' };
 
 const readDoneItems = async (directory: string): Promise<Map<string, DoneItem>> => {

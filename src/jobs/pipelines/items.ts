@@ -52,7 +52,10 @@ export type StepItem = FoundInput &
 export const PARAMETERS_MAX = 256;
 const NAME_BYTES_MAX = 4000;
 
-/** Makes a name without slashes or a leading dot, so that `*` in a shell finds every directory. */
+/**
+ * Turns a name into a single, non-hidden path component by escaping slashes and a leading dot. A
+ * shell's `*` then matches every directory that is named this way.
+ */
 const flatName = (name: string): string => name.replaceAll('/', '%2F').replace(/^\./, '%2E');
 
 /**

@@ -36,7 +36,7 @@ export interface JobPlan extends ComparedJob {
   readonly name: string;
   /** The plans of the upstream steps, except those that are running. */
   readonly earlier: readonly JobPlan[];
-  /** Why some earlier steps could not be examined. */
+  /** The reasons why some upstream steps could not be examined. */
   readonly unreadable: readonly string[];
   /**
    * Set if rerunning this job or its upstream steps may add or remove items, and gives the reason.
@@ -47,7 +47,7 @@ export interface JobPlan extends ComparedJob {
    * them.
    */
   readonly returning: readonly string[];
-  /** The values that items will inherit from the latest runs of the earlier steps. */
+  /** The column values that items will inherit from the latest runs of the upstream steps. */
   readonly values: ReadonlyMap<string, Parameters>;
   /**
    * True if an upstream step has run again since this step last read it, but this step already has

@@ -14,7 +14,10 @@ export type LinkTargets = ReadonlyMap<string, Buffer>;
 const ITEM_DIRECTORY = 'item';
 const NAMES = new ExportNames([{ item: ITEM_DIRECTORY, name: ITEM_DIRECTORY }]);
 
-/** The same layout as in an export, under `directory`, but without `stderr`. */
+/**
+ * Returns the files and directories that represent a result under `directory`. The layout is the
+ * same as that of `--export`, but without `stderr`.
+ */
 export const layoutOf = (
   record: Result | null,
   output: string,

@@ -22,8 +22,9 @@ import type { ResolvedStep } from './step.ts';
 const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
 
 /**
- * Joins the values of an earlier item and of a row. Numbered columns continue the earlier numbers, as
- * another `:::` would: if the earlier item has {1}, the row's {1} becomes {2}.
+ * Concatenates the column values of an upstream item (`earlier`) and of a row. The row's numbered
+ * columns are renumbered to follow the upstream item's, as they would be after another `:::`. For
+ * example, if the upstream item has {1}, the row's {1} becomes {2}.
  */
 const joinedValues = (earlier: Parameters, row: Parameters): Parameters => {
   const first = row.length - numberOf(row.at(-1)?.name ?? '');

@@ -1,4 +1,6 @@
-/** Predicts the items that a step will select once it reads the latest runs of the earlier steps. */
+/**
+ * Predicts the items that a step will select once it reads the latest runs of its upstream steps.
+ */
 import type { FoundInput } from '../../base/ports/inputs.ts';
 import { silentLog } from '../../base/ports/log.ts';
 import type { Parameters } from '../../base/records/items/item.ts';

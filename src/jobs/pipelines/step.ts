@@ -176,7 +176,10 @@ const holdsJob = (path: string): boolean => {
 const isWithin = (path: string, directory: string): boolean =>
   `${realPathOf(path)}/`.startsWith(join(realPathOf(directory), '/'));
 
-/** Uses cached attributes instead of opening the file, which is opened later when it is read. */
+/**
+ * Returns the status of a `--with` path, or null if it does not exist. Cached attributes are used
+ * instead of opening the file, because it is opened later anyway, when it is read.
+ */
 const statusOfShared = (path: string): BigIntStats | null =>
   existsNow(path) ? cachedStatus(path) : null;
 
@@ -229,7 +232,10 @@ const openShared = async (
   return { name, given, path, job };
 };
 
-/** `own` has the absolute paths of the step's directories. Throws E_USAGE and E_EARLIER_GONE. */
+/**
+ * Resolves a step's options to the upstream jobs and files that it reads. `own` has the absolute
+ * paths of the step's own directories. Throws E_USAGE and E_EARLIER_GONE.
+ */
 export const openStep = async (
   options: StepOptions,
   own: OwnDirectories,

@@ -1,4 +1,7 @@
-/** Decides whether `logs --failed` is worth suggesting. */
+/**
+ * Decides whether messages should suggest `logs --failed`. That command is useful only if an item
+ * failed after its command had started, because otherwise there is no output to show.
+ */
 import type { ShardState } from '../../runner/ledger/rules/ledger.ts';
 import { isSelected } from '../../runner/ledger/rules/selection.ts';
 import {

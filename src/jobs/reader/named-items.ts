@@ -129,8 +129,8 @@ class Search {
 }
 
 /**
- * The rows identify their items, but omit most details of the attempts. Running items are reported
- * as waiting.
+ * Returns a result row for each item that `queries` could refer to. The rows identify their items,
+ * but omit most details of the attempts. Running items are reported as waiting.
  */
 export const rowsForQueries = async (
   ports: LedgerPorts,

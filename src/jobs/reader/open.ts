@@ -260,7 +260,7 @@ export const findJobOver = async <D extends SharedDirectory>(
 const opened = (dir: string | RealDirectory): RealDirectory =>
   typeof dir === 'string' ? openCoordinationForReading(dir) : dir;
 
-/** `findJobOver` with the ports of this host. */
+/** Like `findJobOver`, but takes a directory and uses this host's real services (`portsOf`). */
 export const findJob = async (dir: string | RealDirectory): Promise<JobReader | null> =>
   findJobOver(portsOf(opened(dir)));
 
@@ -279,7 +279,7 @@ export const requireJob = (job: JobReader | null, dir: string, wanted: string): 
   );
 };
 
-/** `findJob`, then `requireJob`. */
+/** Like `findJob`, but throws as `requireJob` does if there is no job or it has no ledger. */
 export const openJob = async (dir: string | RealDirectory, wanted: string): Promise<JobReader> => {
   const directory = opened(dir);
   return requireJob(await findJob(directory), directory.root, wanted);

@@ -68,8 +68,8 @@ export interface NodeDemand {
   /** How many more nodes to request, from those released as idle or never requested. */
   readonly recalls?: number;
   /**
-   * The ticket of the calling master, if it is exiting. It has little time, so it handles only its
-   * own slot.
+   * The ticket of the calling master, if that master is exiting. An exiting master has little time,
+   * so it handles only its own slot.
    */
   readonly leaving?: number;
   readonly replacesStuck?: boolean;
@@ -120,8 +120,9 @@ const unnamedIn = (queue: readonly BatchJob[], tickets: Tickets): BatchJob[] => 
 };
 
 /**
- * Matches a ticket whose submit request got no response with its batch job, if there is exactly one
- * candidate of each.
+ * Finds the batch job created by a submit request that got no response. If exactly one valid ticket
+ * lacks a batch job id, and exactly one batch job in the queue belongs to no ticket, returns that
+ * pair. Otherwise returns null.
  */
 export const matchUnconfirmedTicket = (
   queue: readonly BatchJob[],

@@ -41,7 +41,7 @@ const ADDRESS_SPACE_BYTES_MIN = 2048 * MIB;
 /** Sites keep some of a host's memory for the system. */
 const HOST_SHARE_MAX = 0.9;
 
-/** A queue on one host. */
+/** A queue instance, which is Grid Engine's term for the part of a queue that is on one host. */
 interface Instance {
   readonly slots: number;
   readonly resources: ReadonlyMap<string, string>;
@@ -115,7 +115,10 @@ const typedGpu = (wanted: Wanted): Complex | undefined =>
       typedValue(wanted.options, each) !== undefined,
   );
 
-/** The instances that the user may use, whatever their state and their load. */
+/**
+ * Lists the queue instances that the user may use, regardless of their state and load. If
+ * `environment` is given, lists only those that offer that parallel environment.
+ */
 const instancesOf = async (wanted: Wanted, environment: string | null): Promise<Instance[]> => {
   const { request, options, site, user } = wanted;
   const queues = [

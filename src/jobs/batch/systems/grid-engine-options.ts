@@ -86,7 +86,10 @@ export const defaultRequests = (
   return { site: lastOptionValues(user, '-clear') === undefined ? site : [], user };
 };
 
-/** The values of -l, by the name or shortcut that was typed. */
+/**
+ * Maps each resource requested with -l to its value. The key is the name as it was typed, which may
+ * be the resource's full name or its short alias.
+ */
 export const resourcesIn = (options: readonly NativeOption[]): Map<string, string> =>
   new Map(
     options

@@ -63,8 +63,9 @@ const FIXED: readonly NativeOption[] = [
 ];
 
 /**
- * -A only labels the accounting record. Fair share and access depend on the project, so also pass
- * -P if a project of that name exists.
+ * Returns the qsub options that charge a batch job to `account`. -A only labels the accounting
+ * record. Fair share and access depend on the project, so -P is passed too if a project of that
+ * name exists.
  */
 const accountOptions = async (account: string | undefined): Promise<NativeOption[]> => {
   if (account === undefined) return [];

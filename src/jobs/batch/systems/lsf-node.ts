@@ -37,7 +37,7 @@ const hostsIn = (list: string | undefined): string[] => {
   return names.some((name) => /^(all|others)$|^~/.test(name)) ? [] : names;
 };
 
-/** The values of a table's row, by the headings above it. */
+/** Maps each column heading of a table to its value in `row`. */
 const rowOf = (headings: string | undefined, row: string | undefined): Map<string, string> => {
   const values = wordsOf(row);
   return new Map(wordsOf(headings).map((heading, index) => [heading, values[index] ?? '']));
@@ -47,8 +47,8 @@ const queueIn = (text: string): Queue => {
   const lines = text.split('\n');
   const at = lines.findIndex((line) => line.startsWith('PRIO'));
   const row = rowOf(lines[at], lines[at + 1]);
-  // This limit lists up to three numbers: the minimum, default and maximum tasks per job. The last
-  // one is the maximum.
+  // PROCLIMIT or TASKLIMIT lists up to three numbers: the minimum, default and maximum tasks per
+  // job. The last one is always the maximum.
   const tasks = /^[0-9 ]+/.exec(limitIn(lines, /(PROC|TASK)LIMIT/))?.[0];
   const limits = [row.get('MAX'), row.get('JL/U'), row.get('JL/H'), wordsOf(tasks).at(-1)];
   return {

@@ -56,7 +56,8 @@ export const findStarted = async (
   if (state.name !== query && /[/#=]/.test(query)) return null;
   if (state.name !== query && item.startsWith(query)) return /^\d+$/.test(query) ? null : item;
   try {
-    // An item of an earlier run must not hide a current one of the same name that has not started.
+    // Accept the item only if it is current. Otherwise the query may mean a current item of the
+    // same name, which is missing from the log indexes because it has not started.
     return (await isCurrent(directory, epoch, [item, state])) ? item : null;
   } catch (error) {
     if (isExpectedFailure(error)) return null;

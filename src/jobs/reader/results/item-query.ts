@@ -36,7 +36,10 @@ const hasFirstValues = (query: string, parameters: Parameters): boolean => {
   return false;
 };
 
-/** The searchable fields. The ledger drops several once an item is done; its result keeps them. */
+/**
+ * The fields that a query can match. Once an item is done, its state in the ledger lacks several of
+ * them, but its result still has them.
+ */
 export type Searchable = Partial<
   Pick<ItemState, 'name' | 'content' | 'parameters'> & Pick<ItemResult, 'origin'>
 >;

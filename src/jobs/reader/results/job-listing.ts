@@ -121,7 +121,7 @@ interface ReadingOptions extends ListOptions {
   readonly corrected: CorrectedValues;
 }
 
-/** One pass over the ledger. */
+/** Collects the rows of a listing in one pass over the ledger. */
 class Reading {
   readonly builder = new ListingBuilder();
   readonly rows: ResultRows;

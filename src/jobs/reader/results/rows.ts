@@ -123,7 +123,10 @@ const mayHaveFields = ({ status, ending }: EndedItem): boolean => {
   return !isText && ending?.result.stdout.bytes !== 0;
 };
 
-/** Where an attempt's record is. `read` reads it at most once. */
+/**
+ * Provides access to an attempt's result record. `table` is set if the record is in a table file.
+ * `read` loads the record at most once.
+ */
 interface Source {
   readonly table: string | undefined;
   readonly read: () => Result | null;

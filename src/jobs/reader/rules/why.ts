@@ -118,7 +118,10 @@ export interface JobDiagnosis {
   readonly masters: readonly MasterFacts[];
   /** Present if the masters are the members of a group. */
   readonly group?: GroupStatus;
-  /** Items have failed, but none because of its command, so there are no logs to suggest. */
+  /**
+   * True if items have failed but none failed because of its command, so that there is no point in
+   * suggesting `flockstep logs`.
+   */
   readonly lacksLogs?: boolean;
   /** The last stored round of an unfinished `iterate` computation. */
   readonly storedRound?: number | undefined;
@@ -275,7 +278,10 @@ const NOTE_VALID_MS = { 'late-call': 12_000, 'lock-held': 5_000 };
  */
 const RATE_MS_MIN = 5_000;
 const SLOW_READ_MS = 50;
-/** A command is long if it has run for `LONG_MS` and for `LONG_TIMES` the median duration. */
+/**
+ * A command counts as long once it has run for at least `LONG_MS`, and for at least `LONG_TIMES`
+ * times the median duration.
+ */
 const LONG_MS = 10_000;
 const LONG_TIMES = 5;
 /** The threshold for a long command if none has finished yet, so that there is no median. */
@@ -436,7 +442,7 @@ const stops = ({ masters, running }: JobDiagnosis): WhyCause[] =>
     : [];
 
 const goesWell = ({ items, recent, running }: JobDiagnosis): WhyCause => {
-  // Committing items count as done.
+  // Items whose results are still being committed count as done.
   const left = items === null ? 0 : items.pending + items.leased;
   const hasRate = recent !== null && recent.ended > 0 && recent.ms >= RATE_MS_MIN;
   const rate = hasRate ? recent.ended / recent.ms : null;

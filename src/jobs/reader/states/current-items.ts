@@ -1,4 +1,7 @@
-/** Visits the items of a job with their inputs. */
+/**
+ * Iterates over a job's items together with the input recorded for each, so that callers can
+ * compare those inputs with the present ones.
+ */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import { hasUndeclaredOutput } from '../../../runner/changes/undeclared-outputs.ts';
 import { visitCompletions } from '../../../runner/changes/rerun-decisions.ts';

@@ -1,4 +1,7 @@
-/** The part of `verify` that checks the records of a job's commands and inputs, which `results` needs. */
+/**
+ * The part of `verify` that checks the records of a job's commands and inputs. `flockstep results`
+ * depends on these records.
+ */
 import { isFlockstepError } from '../../../base/errors/errors.ts';
 import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
@@ -9,7 +12,7 @@ import { readCorrectedValues } from '../corrected-values.ts';
 import type { JobReader } from '../open.ts';
 import { readStep } from '../step-record.ts';
 
-/** Reports the first damaged record of each directory. */
+/** Reports at most one problem for each kind of record: the first damaged one that is read. */
 export const auditInputs = async ({
   directory,
   ports,

@@ -107,7 +107,8 @@ const compareFile = async (path: string, file: UsedFile): Promise<Comparison> =>
   const [, , , digest] = file;
   const name = bytesOfText(path);
   const seen: { now?: NamedFile | null } = {};
-  // For most files this one open gives both the status and the content.
+  // Opening the file once yields its status and, if it is small, its digest, so most files need no
+  // second access.
   const small = await hashFile(name, {
     maxBytes: digest ? ALWAYS_READ_BYTES : 0,
     follow: true,
@@ -217,7 +218,7 @@ export class PythonFiles {
    * and "made <path>" for the calls that created the directory.
    */
   private writers: Map<string, Set<string>> | undefined;
-  /** The ended calls that have written files. */
+  /** The finished calls that have written files. */
   private writingCalls: Map<string, DoneCall> | undefined;
   /** The paths written by the current run's calls so far. */
   private readonly writtenInRun = new Set<string>();
