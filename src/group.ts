@@ -1,6 +1,7 @@
 /**
- * The exports of `flockstep/group`: all that a member of a group needs. A program that imports only
- * this loads no master, because its agent is a process of its own. `flockstep` has the same exports.
+ * The exports of `flockstep/group`: everything that a member of a group needs. A program that
+ * imports only this module does not load the code of a master, because the member's agent runs in a
+ * separate process. The main `flockstep` module also includes all of these exports.
  */
 export {
   ERRORS,

@@ -45,7 +45,10 @@ export interface StepContext {
 
 export type RequestRunOutcome =
   | { readonly kind: 'answer'; readonly answer: ReplierAnswer }
-  /** The request will be retried. `changes` undo the durable record that it had started. */
+  /**
+   * The request will be retried. If its slot was durably marked as running, `changes` undo that;
+   * otherwise, they are empty.
+   */
   | { readonly kind: 'again'; readonly changes: readonly CallTableChange[] }
   /** The session ended, or the journal was closed, while the request ran. */
   | { readonly kind: 'gone' };
@@ -133,8 +136,9 @@ const afterThrow = (
     'a called procedure threw an exception',
   );
   if (run.isOutside) return endWith(markInDoubt(state, run));
-  // Never retry a `journal` step: `decide` is pure, so it would throw again, and its request must
-  // finish without yielding.
+  // Never retry a `journal` step. Its `decide` function, which computes the new state and the
+  // reply, is pure, so it would only throw again. Besides, a request that has reached such a step
+  // must finish without yielding to the event loop.
   if (!run.isDeciding && work.threw(run) < attemptsMax)
     return { kind: 'again', changes: abandon(state, run) };
   feed(state, run, step, { kind: 'fault', text: `${step.procedure} broke` });
@@ -181,7 +185,11 @@ export const runSteps = (
   }
 };
 
-/** The `marked` effects that this request has committed. A request in doubt has none. */
+/**
+ * Returns the effects that this request's `marked` procedures have committed, and that are still to
+ * be applied. A `marked` effect is an external change tagged with a unique mark, so that it is not
+ * repeated after a crash. A request in doubt has no such effects.
+ */
 export const pendingOf = (state: ReplierState, run: RequestRun): readonly PendingEffect[] =>
   run.prepared.flatMap((change) =>
     change.kind === 'pending' && state.table.pending.has(change.pending.mark)

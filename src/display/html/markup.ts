@@ -20,7 +20,10 @@ export const tag = (opening: string, ...children: readonly MarkupChild[]): Marku
   return { html: `<${opening}>${inner.join('')}</${opening.split(' ')[0]}>` };
 };
 
-/** Returns '' if no result is outdated or lost. */
+/**
+ * Renders the report's section on outdated and lost results from the messages in `texts`. Returns
+ * '' if there are none.
+ */
 export const renderOutdatedSection = (texts: readonly string[]): string =>
   texts.length === 0
     ? ''

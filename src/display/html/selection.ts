@@ -13,7 +13,7 @@ export interface Filter {
 
 export const EVERYTHING: Filter = { text: '', status: '', cause: null, host: null };
 
-/** The input order, a column or a parameter. */
+/** What the table is sorted by: the order of the inputs, a column or a parameter. */
 export type SortKey =
   'input' | Exclude<keyof ItemColumns, 'line' | 'cause'> | { readonly parameter: number };
 

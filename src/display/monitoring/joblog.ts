@@ -51,7 +51,7 @@ export const formatJoblogLine = (ended: EndedCommand): string => {
     ended.stdout.bytes,
     exit,
     signal,
-    // Keeps each entry on one line.
+    // Replace newlines with NULs, so that each entry stays on one line.
     ended.command.replaceAll('\n', '\0'),
   ].join('\t');
 };

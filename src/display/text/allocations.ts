@@ -92,7 +92,7 @@ export const statusBeforeJob = (isPaused: boolean): Status => ({
 export const statusWithAllocations = (status: Status, allocations: Allocations | null): Status => {
   if (allocations === null) return status;
   // An unfinished, paused job counts as queued even if it has no batch jobs, because `resume`
-  // restores them without another `submit`.
+  // queues batch jobs for it again, without another `submit`.
   const isHeld = status.paused === true && status.state !== 'done';
   const isExpected = allocations.running + allocations.waiting > 0 || isHeld;
   if (status.state === 'running' || !isExpected) return { ...status, allocations };

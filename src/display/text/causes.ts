@@ -9,8 +9,9 @@ const LETTER_OR_DIGIT = /[\p{L}\d]/u;
 const PLACEHOLDERS = /\u2026[\u2026./]*/g;
 
 /**
- * An item's name or value that is shorter than this is removed from its message only if the failure
- * matches no known cause otherwise. Such short words often occur in a message by coincidence.
+ * The minimum length of a "long" word. To group failures, an item's name and parameter values are
+ * removed from its error message. Shorter words often occur in a message by coincidence, so they
+ * are removed only as a last resort, if removing the long ones gives no match with a known cause.
  */
 const WORD_MIN = 3;
 

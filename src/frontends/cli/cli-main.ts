@@ -3,7 +3,8 @@
  * command that reads a job from a file server, and then loads the CLI.
  *
  * The size cannot change once the pool exists. This file is therefore bundled as CommonJS, which
- * Node runs before it creates the pool. Otherwise, the parent process would have to set the size.
+ * Node runs before it creates the pool. If it were an ES module, it would run too late, and the
+ * parent process would have to set the size.
  */
 import './require-node.ts';
 import { join } from 'node:path';

@@ -86,8 +86,8 @@ const workersWanted = (values: FlagValues, workers: number, capacity: HostCapaci
 };
 
 /**
- * --max-time counts from the start of this process. Without it, the end of the batch job is the
- * limit.
+ * Returns the master's time limit. `given` is the value of --max-time, which counts from the start
+ * of this process. Without that flag, the limit is the end of the enclosing batch job, if any.
  */
 const maxTimeOf = (
   given: number | undefined,

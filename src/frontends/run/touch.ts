@@ -1,6 +1,8 @@
 /**
- * The CLI side of `run --touch`: validates the command line and the job, and reports which items
- * were accepted or adopted.
+ * The CLI side of `run --touch`, which marks items as up to date without running them. It validates
+ * the command line and the job, and reports which items were accepted or adopted. An item is
+ * accepted if its outdated or edited result now counts as valid, and adopted if it is marked as
+ * done because its `--makes` paths already exist.
  */
 import { FlockstepError, refuseUsage } from '../../base/errors/errors.ts';
 import { assertValid } from '../../base/records/envelope.ts';

@@ -32,7 +32,9 @@ const DIRECTORIES_MAX = 64;
 
 export interface Checked {
   readonly items: number;
-  /** The numbers of unfinished items: `open` will run, and `unnamed` are excluded by `--only`. */
+  /**
+   * `open` counts the unfinished items that will run, and `unnamed` those that `--only` excludes.
+   */
   readonly open: number;
   readonly unnamed: number;
   /**

@@ -34,8 +34,9 @@ interface Amounts {
 }
 
 /**
- * Computes the largest and mean requirements of the items that still have to run. Both are 0 for a
- * resource that does not come from a column.
+ * Computes the largest and mean requirements of the items that still have to run. This covers only
+ * the resources whose amount each item gives in a column. For any other resource, both figures are
+ * 0.
  */
 const amountsInColumns = async (settings: Settings): Promise<Amounts> => {
   const { needs } = settings.master;

@@ -172,7 +172,7 @@ const names = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
   writeFileSync(`${own}/replacing`, 'new!', { flush: true });
   renameSync(`${own}/replacing`, `${own}/replaced`);
   const isNew = (): boolean =>
-    // The read fails while this client has the handle of the old file cached.
+    // The read may fail as long as the second mount still caches the replaced file's handle.
     unlessFailing(() => readFileSync(`${peer}/replaced`, 'latin1') === 'new!') ?? false;
   const replacedMs = await until(isNew, ROUND_DEADLINE_MS);
   const isLate = byNameMs === null || byNameMs > LATE_MS;

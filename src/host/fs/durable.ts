@@ -43,8 +43,9 @@ export const WRITE_FLAGS = constants.O_WRONLY | constants.O_NOFOLLOW;
 export const CREATE_FLAGS = WRITE_FLAGS | constants.O_CREAT | constants.O_EXCL;
 
 /**
- * The umask decides who may read the job, as it does for the output directory. Nothing is
- * world-writable under any umask, because masters refuse to work in such a directory.
+ * The modes of new directories and files. They allow reading by everyone, so the umask alone
+ * decides who may read the job, as it does for the output directory. They never allow writing by
+ * everyone, because masters refuse to work in a world-writable directory.
  */
 export const DIRECTORY_MODE = 0o775;
 export const FILE_MODE = 0o664;

@@ -1,7 +1,8 @@
 /**
  * File system calls for the user's files. Such a file may be on a different file system than the
- * job, and tiered storage may take minutes to recall it. These calls use at most half of the thread
- * pool, so that threads remain for the ledger, heartbeats and results.
+ * job, and tiered storage may take minutes to recall it (bring its data back from tape). These
+ * calls use at most half of the thread pool, so that threads remain for the ledger, heartbeats and
+ * results.
  */
 import { constants, type BigIntStats, createReadStream, createWriteStream } from 'node:fs';
 import { copyFile, mkdir, realpath, stat } from 'node:fs/promises';

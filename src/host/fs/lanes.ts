@@ -1,7 +1,7 @@
 /**
- * Limits concurrent file operations across all loops in this process. A lane is the capacity for
- * one operation in flight. Each loop has one lane of its own, and borrows more from a shared
- * supply.
+ * Limits how many file operations this process runs at once, across all loops that process files
+ * concurrently. A lane is the capacity for one operation in flight. Each such loop has one lane of
+ * its own, and borrows more from a shared supply.
  *
  * That supply is less than half of libuv's thread pool, which leaves threads for heartbeats, lock
  * proofs and ledger transactions, and bounds the number of open descriptors.

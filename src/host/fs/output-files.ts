@@ -348,7 +348,7 @@ export class RealOutputFiles implements OutputFiles {
   async touch(path: string): Promise<void> {
     const [target, calls] = [this.hostPath(path), this.#calls];
     try {
-      // With O_EXCL, an NFS client would need a further request to set the attributes.
+      // Omit O_EXCL, with which an NFS client would need a second request to set the attributes.
       const flags = WRITE_FLAGS | constants.O_CREAT;
       await closeWith(calls, await openWith(calls, target, flags, FILE_MODE));
     } catch (error) {

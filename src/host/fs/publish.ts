@@ -196,7 +196,10 @@ const wasRemoved = (temporary: string): Promise<boolean> =>
     (error: unknown) => errnoOf(error) === 'ENOENT',
   );
 
-/** Null if the temporary file was removed before it was linked. */
+/**
+ * Links the temporary file to the target, and determines the outcome. Returns null if the temporary
+ * file was removed before it was linked.
+ */
 const publishByLink = async (
   request: CreateOnceRequest,
   temporary: string,

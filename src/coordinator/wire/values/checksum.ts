@@ -7,7 +7,7 @@ import { createHash } from 'node:crypto';
 import { crc32 } from 'node:zlib';
 import { damagedValue } from './pack.ts';
 
-/** At least one is present. */
+/** The checksums that the sender computed for a file. At least one is present. */
 interface Checksums {
   readonly crc32?: number;
   readonly sha256?: string;

@@ -36,8 +36,10 @@ export interface LineValue {
 }
 
 /**
- * Holds a copy of a value, taken when the program passed it. Calling it writes the value's file, if
- * one is needed. Pass `withSha256` for a value that may be stored permanently.
+ * A value that is ready to be sent: a function that holds a copy of the value, taken when the
+ * program passed it. Calling the function writes the value's file, if one is needed, and returns
+ * the value as it appears in the JSON line. Pass `withSha256` for a value that may be stored
+ * permanently.
  */
 export type Outgoing = (options?: WriteOptions) => LineValue | Promise<LineValue>;
 
@@ -48,7 +50,8 @@ export type Outgoing = (options?: WriteOptions) => LineValue | Promise<LineValue
 export const INLINE_BYTES_MAX = 32 * 1024;
 const PART_BYTES = 4 * 1024 * 1024;
 /**
- * Above this number, chunks are concatenated before writing, because each would cost a system call.
+ * If a packed value has more chunks than this, they are concatenated before writing, because each
+ * chunk would otherwise cost a system call.
  */
 const CHUNKS_MAX = 64;
 /**

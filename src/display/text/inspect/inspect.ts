@@ -258,7 +258,10 @@ export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection 
   return inspectRecord(bytes, schema, row, context);
 };
 
-/** How the text output shows the kinds and fact names that `--json` must keep for compatibility. */
+/**
+ * Maps the names of file kinds and of facts (the fields of a description) to clearer labels for the
+ * text output. `--json` prints the names themselves, which must not change, for compatibility.
+ */
 const LABELS: ReadonlyMap<string, string> = new Map([
   ['begun by', 'started by'],
   ['carrier', 'writing'],

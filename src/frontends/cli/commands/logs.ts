@@ -376,9 +376,10 @@ const hasFailed = (known: Searchable & { phase?: string; status?: string }): boo
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const open = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
-  // The ledger cannot find done items by name. If it only finds an item that an earlier run
-  // selected, the user may mean a current, done item with the same name. Therefore, search the
-  // results instead, unless the ledger has matches and all of them are current.
+  // The ledger's state does not hold the names of done items, so `open` may be incomplete. In
+  // particular, if it has an item that only an earlier run selected, the user may really mean a
+  // current, done item with the same name. Therefore, rely on `open` only if it is not empty and
+  // all its items are current. Otherwise, search the results, if the output directory is known.
   const isPlain =
     job.output === null ||
     (open.length > 0 && open.every(({ state }) => isSelected(state, selection)));

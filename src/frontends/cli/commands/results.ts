@@ -296,9 +296,10 @@ export const results = async (parsed: Parsed): Promise<number> => {
   };
   const columns = selectColumns(found.samples, request);
   for (const notice of duplicateNameNotices(found.samples, request)) printWarning(notice);
-  // For CSV, `printRows` normally checks only the sample rows for non-ASCII text, which requires a
-  // byte order mark. The samples say nothing about columns that are read from each item's result
-  // file, so omit them in that case, and all rows are checked.
+  // CSV output needs a byte order mark if it has non-ASCII text. `printRows` normally looks for
+  // such text only in the sample rows. The samples are not representative of columns that are read
+  // from each item's result file, so if there is such a column, pass no samples, which makes
+  // `printRows` check every row.
   const readsRecords = columns.some(({ reads }) => reads === 'record');
   const prefetch = (rows: readonly ItemResult[]): Promise<void> => records.prefetchRows(rows);
   await printRows(readsRecords ? { rows: found.rows, prefetch } : found, columns, values);

@@ -21,8 +21,9 @@ const flagCompletions = (name: FlagName): Completions | null => {
 };
 
 /**
- * Derived from the usage line: in `list|release [DIR]` one of two words comes first, and a
- * directory may follow.
+ * Derives the completions for a command's first and later operands from its usage line. For
+ * example, with `list|release [DIR]`, the first operand completes to one of those two words, and
+ * the next to a directory.
  */
 const operandCompletions = ({
   operands,

@@ -76,8 +76,9 @@ export class BlockingCall {
   }
 
   /**
-   * Makes the main thread block forever when its current or next call returns. Returns true if it
-   * is in a call now.
+   * Makes the main thread block forever when its current or next call returns. The watchdog calls
+   * this before it kills the process, so that it can close the process's files without the main
+   * thread using them again. Returns true if the main thread is in a call now.
    */
   hold(): boolean {
     Atomics.store(this.header, IS_HELD, 1);

@@ -128,7 +128,7 @@ export const releaseFlock = (descriptor: number): void => {
   unlessFailing(() => watchBlocking('flock', descriptor, () => loadFlock()(descriptor, 'un')));
 };
 
-/** The Linux values, on every architecture that Node supports. */
+/** Constants for fcntl(2). On Linux, they are the same on every architecture that Node supports. */
 const F_WRLCK = 1;
 const F_UNLCK = 2;
 const F_SETFL = 4;
@@ -143,8 +143,9 @@ type Fcntl = (
 ) => void;
 
 /**
- * F_SETLK on the whole file. Resolves to the error, or to null. Only the addon's asynchronous form
- * passes a `struct flock`, and that form aborts the process if it is called in a worker thread.
+ * Calls fcntl(F_SETLK) on the whole file. Resolves to the error, or to null. It uses the addon's
+ * asynchronous `fcntl`, because the synchronous one does not pass the `struct flock` that F_SETLK
+ * needs. The asynchronous one aborts the process if it is called in a worker thread.
  */
 const setRecordLock = (descriptor: number, type: number): Promise<unknown> =>
   watchPooled(

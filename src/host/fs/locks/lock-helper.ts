@@ -3,9 +3,10 @@
  * cannot hang in them. Starts the process, sends it requests in order, and abandons it if a call
  * hangs.
  *
- * Each call must finish within `callTimeoutMs` after the calls before it. Otherwise the process is
- * killed without waiting for its exit, and all calls on its descriptors fail. The kernel may keep a
- * killed process, and therefore its locks, for an unbounded time.
+ * Each call must finish within `callTimeoutMs`, not counting the time that it waits for earlier
+ * calls. Otherwise the process is killed without waiting for its exit, and all calls on its
+ * descriptors fail. The kernel may keep a killed process, and therefore its locks, for an unbounded
+ * time.
  *
  * An idle lock process does not keep the event loop alive. It exits when the master's exit closes
  * its input.

@@ -3,8 +3,8 @@ import { statfsSync } from 'node:fs';
 import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /**
- * A file system is nearly full if its free bytes or inodes are below both this minimum and this
- * fraction.
+ * A file system is nearly full if its free bytes, or its free inodes, are below both the respective
+ * minimum here and FREE_FRACTION_MIN of the total.
  */
 const FREE_BYTES_MIN = 16 * 1024 * 1024;
 const FREE_INODES_MIN = 64;
