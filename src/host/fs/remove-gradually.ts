@@ -30,11 +30,14 @@ export const QUICK_REMOVAL_BYTES_MAX = 1024 * 1024;
  */
 const ENTERED_PATH_BYTES_MAX = 2048;
 
-/** A file server may omit names from a listing, so a directory that stays non-empty is listed again. */
+/**
+ * The maximum number of times that one directory is listed. A file server may omit names from a
+ * listing, so a directory that is still not empty is listed again.
+ */
 const LISTINGS_MAX = 4;
 
 export interface RemovalObserver {
-  /** Whether one more entry may be removed. */
+  /** Called before each entry is removed. Returning false stops the removal. */
   take(): boolean;
   noteRemoved(): void;
   /** Reports a failure. The removal continues with the next entry, unless this throws. */

@@ -1,5 +1,6 @@
 /**
- * The child's side of a helper process that answers a master's requests, one line each.
+ * Shared code for a helper process: a child of a master that serves its requests, for example to
+ * take a lock (locks/lock-process-main.ts). Each request and each answer is one line.
  *
  * Between requests the helper blocks in read(2), so that an answer needs no turn of an event loop.
  */
@@ -16,8 +17,8 @@ const LIFELINE = 3;
 const CHUNK_BYTES = 16 * 1024;
 
 /**
- * A stop signal may go to the whole process group. The helper ignores it, because the master needs
- * its locks until it exits.
+ * A stop signal may go to the whole process group. The helper ignores it, because the helper may
+ * hold locks that the master needs until the master itself exits.
  */
 const SIGNALS_LEFT_TO_MASTER: readonly NodeJS.Signals[] = [
   'SIGHUP',

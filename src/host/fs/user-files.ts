@@ -67,8 +67,8 @@ export const syncFile = (path: string | Buffer): Promise<void> => withFile(path,
  * Converts microseconds to a time argument for `utimes`.
  *
  * Node truncates to whole microseconds, so half a microsecond is added away from zero to absorb
- * rounding errors. The result is a string because Node interprets a negative number, but not a
- * negative numeric string, as the current time.
+ * rounding errors. The result is a string so that times before 1970 work: Node replaces a negative
+ * number with the current time, but uses a negative numeric string as given.
  */
 export const toUtimesSeconds = (us: number): string => String((us + Math.sign(us) / 2) / 1e6);
 

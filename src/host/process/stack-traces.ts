@@ -28,7 +28,7 @@ export const withSourcePositions = (stack: string): string => {
   });
 };
 
-/** Makes Node print source positions for an error that ends this process. */
+/** Applies the source maps to the stack trace of an uncaught error, before Node prints it. */
 export const mapUncaughtErrors = (): void => {
   process.on('uncaughtExceptionMonitor', (error: unknown) => {
     if (error instanceof Error && error.stack !== undefined)

@@ -27,10 +27,9 @@ const MARK_NAME = /^run\.(\d+)\.(\d+)\.(\w+)/;
 /** Processes that start within this interval may be background commands of the same script. */
 const TOGETHER_MS = 3_000;
 /**
- * Limits the wait for another process that may still be loading flockstep. If it has created no
- * mark after using this much CPU time (`usedMs`), after sleeping this long without a break
- * (`asleepMs`), or this long after our own start (`totalMs`), it is assumed to be some other
- * program.
+ * Limits the wait for another process that may still be loading flockstep. The process is assumed
+ * to be some other program if it still has no mark when it has used `usedMs` of CPU time, when it
+ * has slept for `asleepMs` without a break, or when `totalMs` has passed since our own start.
  */
 const LOADING = { usedMs: 2_000, asleepMs: 1_000, totalMs: 60_000 };
 const POLL_INTERVAL_MS = 25;

@@ -128,7 +128,7 @@ const leftoversWarning = (name: string, { isOutputClosed }: CommandOutcome): str
 
 class Worker {
   phase: 'idle' | 'running' | 'stopped' = 'idle';
-  /** The item and token of the assignment whose result is outstanding. */
+  /** The item and token of the current assignment, whose result has not been sent yet. */
   lease = '';
   run: CommandRun | null = null;
   output: CommandOutput | null = null;

@@ -255,7 +255,8 @@ export class HostResources {
     const loads = all.ids.map((id) =>
       held.reduce((sum, each) => sum + (each.id === id ? each.load : 0), 0),
     );
-    // Reserve the whole pool or nothing, so that two masters with partial pools cannot deadlock.
+    // Reserve all the pooled devices at once, or none. Otherwise two masters could each hold some
+    // of the devices, and wait forever for the rest.
     if (this.pooled.length < pooled) this.pooled = takeDevices(loads, pooled) ?? [];
     if (this.pooled.length < pooled) return { devices: [] };
     for (const worker of this.workers) {

@@ -47,7 +47,7 @@ export type { WorkerAssign };
 
 export type ParsedWorkerMessage<T> =
   | { readonly ok: true; readonly message: T }
-  /** `schema` and `worker` identify the lost message, if they could be read. */
+  /** A rejected message. `schema` and `worker` are its fields, or null if they are unreadable. */
   | {
       readonly ok: false;
       readonly reason: string;

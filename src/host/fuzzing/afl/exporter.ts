@@ -27,8 +27,9 @@ const BYTES_MAX = 1024 * 1024;
 /** `afl-fuzz` sorts names as text, so a seventh digit would break the order. */
 const ENTRIES_MAX = 1_000_000;
 /**
- * Only inputs up to this novelty `rank` (lower is more novel) are exported: those that reach a new
- * edge or a new hit count bucket.
+ * Each kept input has a `rank` that says how novel its coverage is, with lower being more novel. It
+ * is unrelated to the rank of a master. Only inputs up to this rank are exported: those that reach
+ * a new edge or a new hit count bucket.
  */
 const NEW_RANK_MAX = 1;
 /**

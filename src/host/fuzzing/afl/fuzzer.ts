@@ -104,8 +104,9 @@ const sanitizersFor = ({ isPersistent }: Harness): Record<string, string> => {
 
 const environmentOf = ({ isMain, scratch }: FuzzerSpec, harness: Harness): NodeJS.ProcessEnv => ({
   AFL_IMPORT_FIRST: '1',
-  // The sync interval in minutes. It is short for the main instance, which alone reads the
-  // exploration's queue, and longer for secondaries, each of which scans all instances.
+  // How often, in minutes, the fuzzer imports inputs from other instances. The interval is short
+  // for the main instance, because no other instance reads the exploration's queue. It is longer
+  // for the secondary instances, because each of them scans the directories of all instances.
   AFL_SYNC_TIME: isMain ? '1' : '5',
   AFL_SKIP_CPUFREQ: '1',
   // Disable CPU binding: the batch system already binds processes to CPUs, so afl-fuzz would find

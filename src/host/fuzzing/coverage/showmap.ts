@@ -308,9 +308,9 @@ export class Showmap {
   }
 
   /**
-   * Marks a file as a crash if it makes the target exit with a status that counts as one, such as
-   * AFL_CRASH_EXITCODE. The target is run directly for this, because `afl-showmap` never reports
-   * the exit status, even when that variable is set.
+   * Marks a file as a crash if it makes the target exit with a status that indicates a crash, such
+   * as the value of AFL_CRASH_EXITCODE. The target is run directly for this, because `afl-showmap`
+   * never reports the exit status, even when that variable is set.
    */
   async checkStatuses(files: readonly MeasuredFile[]): Promise<Unmeasured | null> {
     const { crashStatuses } = await harnessOf(this.#build);

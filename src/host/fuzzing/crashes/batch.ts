@@ -62,9 +62,10 @@ const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>):
   [...edges].every((edge) => group.anyEdges.has(edge));
 
 /**
- * Sets `examination` on each crashing file. A `suspected` file is one that has crashed before, for
- * example under a fuzzer. If it did not crash when it was measured but does now, its `finding` is
- * set too.
+ * Reruns each file that crashed the target, and stores the outcome in its `examination`. This
+ * includes the `suspected` files, which have caused a crash before, for example under a fuzzer. If
+ * such a file caused no crash when its coverage was measured but does now, its `finding` is set
+ * too.
  */
 export const examineBatch = async (
   files: readonly MeasuredFile[],

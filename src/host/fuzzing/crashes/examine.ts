@@ -236,8 +236,8 @@ export class CrashExaminer {
   }
 
   /**
-   * Tries each of `builds` until one yields a diagnosis. Removes those whose run is inconclusive
-   * from the set.
+   * Runs the input with each build in `builds` until one yields a diagnosis. A build whose run is
+   * inconclusive is removed from `builds`.
    */
   async #examineWith(builds: Set<BuildKind>, path: string): Promise<DiagnosedCrash | null> {
     let weak: DiagnosedCrash | null = null;

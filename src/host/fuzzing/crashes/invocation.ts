@@ -182,8 +182,8 @@ export const commandLine = ({ program, words, readsStdin }: Invocation, input: s
 };
 
 /**
- * Returns the environment variables to show for reproducing a crash, based on those with which it
- * was examined.
+ * Returns the environment variables to include in the command that reproduces a crash. They are
+ * derived from the variables that were set when the crash was diagnosed.
  */
 const shownVariables = ({ program, variables, sanitizers }: Invocation): Record<string, string> => {
   const shown: Record<string, string> = { ...variables, AFL_CRASH_EXITCODE: '' };

@@ -13,7 +13,8 @@ import { withoutVariables } from '../../../base/records/environment.ts';
 export const KILL_WAIT_MS = 2_000;
 /**
  * Variables that child processes do not inherit. DEBUGINFOD_URLS would make tools download symbols.
- * LD_PRELOAD is set only for the target, by its start.sh.
+ * LD_PRELOAD must affect only the target, so it is set by the script that starts the target
+ * (target.ts).
  */
 const WITHHELD = /^(?:DEBUGINFOD_URLS|LLVM_SYMBOLIZER_OPTS|LD_PRELOAD|__AFL_\w+)$/;
 

@@ -48,7 +48,8 @@ const wordsOf = ({ build, directory, isExact }: TminOptions, harness: Harness): 
   const user = Object.fromEntries(stored) as NodeJS.ProcessEnv;
   const options = Object.entries(sanitizerVariables(user, 'measure'));
   const file = readsFile ? ['-f', `${directory}/current/${inputName}`] : [];
-  // `-1` makes the driver run one input per process, so that no crash depends on an earlier input.
+  // A libFuzzer harness runs under AFL++'s driver, which normally runs many inputs per process. The
+  // argument `-1` limits it to one, so that no crash depends on an earlier input.
   const target =
     bareDriverArgv(build, harness) === null
       ? [...file, '--', program, ...words]

@@ -132,8 +132,9 @@ export const listInputs = async (
 };
 
 /**
- * Returns the inputs that still appear in a new listing; the others have been removed. A failed
- * open does not prove removal, because the client may have cached the name as missing.
+ * Given inputs that could not be found, lists their directories again and returns the inputs that
+ * are still there. The others have been removed. The failure to open a file does not by itself
+ * prove that it was removed, because the client may have cached its name as missing.
  */
 export const stillListed = async (inputs: readonly ListedInput[]): Promise<ListedInput[]> => {
   const listings = new Map<string, Promise<ReadonlySet<string>>>();

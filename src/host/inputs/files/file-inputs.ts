@@ -304,9 +304,10 @@ export class Inputs {
     if (share.rank === 0 && share.only === undefined) {
       if (selection.leavesNone && sources.length === this.directories.length && !share.known?.count)
         refuseUsage(selection.whyNone);
-      // Skipped `--makes` outputs and `.yours` backups are reported for a new job. On a resumed job
-      // they are expected, so skipped outputs are reported only if one of them corresponds to no
-      // current input.
+      // The scan skips `--makes` outputs and `NAME.yours` files, which are flockstep's backups of
+      // the user's files. For a new job, tell the user about both. A resumed job is expected to
+      // have such files, so mention skipped outputs only if one of them corresponds to no current
+      // input.
       const isNewJob = !share.known?.count;
       const isUnexpected =
         isNewJob || (await this.madeFiles()?.hasOrphan(entries, inputs)) === true;

@@ -17,8 +17,9 @@ export interface InputFilter {
 }
 
 /**
- * Extracts the filter from a larger set of options. Jobs store digests of the result, so a new
- * field must come last, and must be absent unless its option is set.
+ * Extracts the filter from a larger set of options. Existing jobs have stored digests of the
+ * returned object, and those digests must not change. Any field that is added in future must
+ * therefore come last, and must be absent unless its option is set.
  */
 export const inputFilterOf = ({
   include = [],

@@ -4,8 +4,8 @@
  * events, and it never sees another client's writes on a network file system.
  *
  * On every event the watcher lists the whole directory and stats each entry. With more than
- * NAMES_MAX entries that is not worth the gain over polling once a second, so the watcher is
- * closed.
+ * NAMES_MAX entries, that cost outweighs the benefit of noticing a file before the next
+ * once-a-second poll, so the watcher is closed.
  */
 import { lstatSync } from 'node:fs';
 // Avoid chokidar 6: it calls `ignored` without `stats` on every event, which costs a blocking stat,

@@ -53,8 +53,9 @@ export class OpenedFiles {
     if (now === null) return false;
     const { path, status, sha256, signal } = checked;
     const change = changeBetween(status, now);
-    // A changed link count explains a new ctime, so skip the rehash: many commands hard-link their
-    // input.
+    // 'touched' means that only the ctime has changed, so the file must be hashed again to tell
+    // whether it was written. Skip that if the link count has changed too: many commands hard-link
+    // their input, which explains the new ctime.
     if (change !== 'touched' || sha256 === null || now.nlink !== status.nlink)
       return change === 'written';
     const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true, signal });

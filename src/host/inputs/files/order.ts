@@ -35,8 +35,9 @@ export class InputOrder {
   }
 
   /**
-   * Numbers the next input. Unless `listed` gives its position in the list, call this for every
-   * input in list order, including those that other masters import.
+   * Numbers the next input. `listed` is the input's position in the list. If it is omitted, the
+   * position is found by counting calls, so this must then be called for every input in list order,
+   * including those that other masters import.
    */
   next(name: string, origin?: string, listed = this.listed + 1): Numbering {
     const { count, has } = this.known;

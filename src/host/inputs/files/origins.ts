@@ -19,8 +19,9 @@ export interface PlacedRoot {
   readonly path: string;
   /**
    * True if this master's own input options name the root. False if the root is known only from the
-   * job's records, or if this master has assumed that it moved although another master has already
-   * recorded its path for the current selection.
+   * job's records. Also false if `path` is a doubtful guess: this master did not find the root at
+   * its recorded path and assumed that it had moved (matching.ts), but another master has already
+   * recorded the root's path for the current selection.
    */
   readonly isOwn: boolean;
 }

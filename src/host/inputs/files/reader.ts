@@ -176,8 +176,8 @@ export class InputReader {
   }
 
   /**
-   * Returns true, with a notice, if the directory belongs to this job or another. A shell glob may
-   * match such a directory, but it must not become an input.
+   * If the directory belongs to this or another job, tells the user that it is skipped and returns
+   * true. A shell glob may match such a directory, but the directory must not become an input.
    */
   async skipIfJobDirectory(name: string, path: string): Promise<boolean> {
     const { directory, output, remark } = this.options;

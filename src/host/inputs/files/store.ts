@@ -119,8 +119,8 @@ export const openStored = async (path: string, id: string): Promise<OpenedConten
 };
 
 /**
- * A damaged copy stops the master instead of failing the item, because the user can restore it from
- * a backup.
+ * Builds the error for a damaged copy. The error stops the master instead of failing the item,
+ * because the user can restore the copy from a backup.
  */
 const damagedContent = (path: string, found: ContentFacts | ContentRefusal): FlockstepError =>
   found.kind === 'unreadable'

@@ -137,7 +137,10 @@ export class ListedInputs {
     }
   }
 
-  /** Whether this master reads the file of a line, when the large files are divided. */
+  /**
+   * Whether this master is the one to read the file that a line names, when the masters divide the
+   * large files among themselves.
+   */
   private async takes({ line, name }: Entry, { share, bases }: SourceScan): Promise<boolean> {
     const isOwn = rankOfName(name, share.size) === share.rank;
     if (share.rank > 0) return isOwn && this.isLongRead(line, bases);

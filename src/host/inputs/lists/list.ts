@@ -89,7 +89,10 @@ const SLASH = 0x2f;
 const BLANKS = /^[ \t\r\n]+|[ \t\r\n]+$/g;
 const latin1 = (text: string): string => bytesOfText(text).toString('latin1');
 
-/** The possible spellings of a name on disk. Latin-1 lets the path functions work on any bytes. */
+/**
+ * Yields the ways in which the name in a line may be spelled on disk. The strings are Latin-1, with
+ * one character per byte, so that Node's path functions can handle any bytes.
+ */
 function* spellingsOf({ bytes, hasReturn }: PathListLine): Generator<string> {
   const text = bytes.toString('latin1');
   yield text;

@@ -74,8 +74,8 @@ const directoryNameOf = async (path: string, name: string): Promise<string> => {
 };
 
 /**
- * Returns the backup path for the file `name` under `path`: the first candidate that is unused, or
- * whose existing file `fits` accepts.
+ * Returns the backup path for the file `name` under `path`: the first candidate that either does
+ * not exist yet, or holds a file for which `fits` returns true.
  */
 export const findBackupPath = async (
   path: string,

@@ -41,8 +41,9 @@ export class PathOwners {
   }
 
   /**
-   * Runs the whole scan on root, so that one master sees every item. A conflict throws E_USAGE,
-   * except in a watched job, where only the item is rejected.
+   * Runs the whole scan on the root master, so that one master sees every item. Throws E_USAGE if
+   * the paths of two items conflict. Under `--watch`, only the conflicting item is rejected
+   * instead.
    */
   async *scan(
     share: ScanShare,

@@ -53,8 +53,8 @@ const CREATED_REMEMBERED = 65_536;
  */
 const OWN_FILES_MAX = 64;
 /**
- * If more files than this change in a per-item directory during the command, the directory is
- * recorded as `unlisted`, without entries for its files.
+ * If more files than this change in a per-item directory during the command, its files get no
+ * entries, and the directory's own entry is marked `unlisted` to show that they are missing.
  */
 const MEMBERS_MAX = 512;
 /**

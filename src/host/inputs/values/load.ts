@@ -28,7 +28,10 @@ export type ValuesSpec =
       readonly kind: 'combinations';
       readonly sources: readonly ValueSource[];
       readonly endsWithNul: boolean;
-      /** If set, the first value of each source is its column name. */
+      /**
+       * If set, the first value of each source is its column name. A source is one list of values,
+       * such as the words that follow one `:::`.
+       */
       readonly hasHeader?: true;
       /** A table whose rows are each combined with the sources. */
       readonly table?: TableSpec;
@@ -129,8 +132,8 @@ const encodingNotice = (file: string): string =>
 
 /**
  * Whether all lines are distinct. If so, each line can serve as its item's name, and the code that
- * adds the items need not remember every name to detect duplicates. That saves memory at the time
- * when the ledger needs it too.
+ * adds the items need not remember every name to detect duplicates. That lowers the peak memory
+ * use, because the ledger is also growing while the items are added.
  */
 const areDistinct = (lines: Iterable<ValueLine>): boolean => {
   const seen = new Set<string>();

@@ -109,8 +109,8 @@ class Splitter {
     if (this.after(this.plain, end) > end)
       return isTyped ? null : 'a quoted value continues after its closing quote';
     const inside = text.slice(open + 1, close);
-    // This is ambiguous: instead of a multi-line value, these may be stray quotes in two rows, such
-    // as ditto marks.
+    // A quote that follows whitespace and is closed on a later line is ambiguous. It may start a
+    // multi-line value, or the two quotes may be stray ones in different rows, such as ditto marks.
     if (isTyped && /[\r\n]/.test(inside))
       return 'a quote preceded by whitespace is closed on a later line: remove the whitespace or the quote';
     return { text: inside.replaceAll('""', '"'), end, isTyped };

@@ -15,8 +15,9 @@ const REMEDY =
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
 /**
- * Throws E_USAGE if a placeholder refers to a space-separated column. A shell variable that does so
- * causes only a notice, because the script may set it itself.
+ * Throws E_USAGE if a placeholder refers to a space-separated column. If a shell variable in the
+ * command refers to such a column, the result is only a notice, because the command's script may
+ * define that variable itself.
  */
 export const checkSpaces = (
   columns: readonly string[],

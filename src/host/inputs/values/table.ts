@@ -208,8 +208,9 @@ const buildSeparatedTable: typeof buildTable = (rows, options, command) => {
 };
 
 /**
- * A unique prefix with which numbers are wrapped in strings before parsing, because JSON.parse
- * would lose their exact text.
+ * JSON.parse would lose the exact text of a number, turning 1.10 into 1.1, for example. Before
+ * parsing, each number is therefore replaced by a string that holds this unique prefix followed by
+ * the number's text.
  */
 const MARK = randomUUID();
 const STRING_OR_NUMBER =

@@ -174,7 +174,7 @@ export class Values {
 
   /**
    * Loads the values now if all sources are regular files, so that errors are reported before the
-   * job starts. Resolves to whether they are. Throws E_USAGE with a one-line message.
+   * job starts. Resolves to true if it loaded them. Throws E_USAGE with a one-line message.
    */
   async check(): Promise<boolean> {
     const areRegular = this.originals.every(isRegular);

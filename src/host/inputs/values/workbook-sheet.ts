@@ -130,8 +130,9 @@ class Grid {
   /**
    * Returns the rows, with merged ranges resolved. A merged cell's value is repeated in every row
    * that it spans, but only in its first column, so that a title across several columns stays one
-   * value. Any hidden values that the merged cell covers are replaced by its value. A line that has
-   * no value of its own does not become a row.
+   * value. If a cell that the merged cell covers still stores a value, which the spreadsheet does
+   * not show, that value is replaced by the merged cell's. A row of the sheet that has no value of
+   * its own is omitted, even if a merged cell spans it.
    */
   rows(merged: readonly string[]): SheetRow[] {
     const rows = [...this.byLine.values()]

@@ -71,8 +71,8 @@ export class CapturePipe {
     this.reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
     this.path = `/proc/${process.pid}/fd/${this.reader}`;
     this.longReadBytes = LONG_READ_PART * this.measureCapacity();
-    // With `onread` the stream has no buffer of its own, which would hide data from drain() after a
-    // pause.
+    // Use `onread` so that the stream does no buffering of its own. drain() reads directly from the
+    // pipe, so after a pause it would miss any data held in such a buffer.
     const onread: OnReadOpts = {
       buffer: READ_BUFFER,
       callback: (count, buffer) => this.receive(Buffer.from(buffer.subarray(0, count))),

@@ -21,7 +21,7 @@ interface FencedCommand {
 }
 
 export class Fence {
-  /** True unless a timely check has shown that no write is pending. */
+  /** True unless a check made before the deadline (CHECK_MS_MAX) has found no pending writes. */
   mayWriteLate = true;
   private readonly command: FencedCommand;
   private readonly timer: NodeJS.Timeout;

@@ -6,7 +6,8 @@ import type { CommandOutcome, RunOptions } from './run.ts';
 type Command = Pick<Assignment, 'item' | 'name' | 'reservedBytes'>;
 
 /**
- * The maximum number of items to warn about, in case the reservation is too small for all of them.
+ * The maximum number of items to warn about. This prevents a flood of warnings if the reservation
+ * is too small for every item.
  */
 const NAMED_MAX = 10;
 /** Item names are truncated to this length, to leave room for the rest of the warning. */

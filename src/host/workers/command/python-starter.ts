@@ -195,8 +195,8 @@ export class PythonStarter implements Starter {
 }
 
 /**
- * Adds the length prefix that starter.py expects. Valid UTF-8 stays a string, which saves three
- * copies.
+ * Adds the length prefix that starter.py expects. Text that is valid UTF-8 is returned as a string,
+ * because converting it to a Buffer would copy it three more times.
  */
 const withLength = (text: string): string | Buffer => {
   if (!hasRawBytes(text)) return `${Buffer.byteLength(text)}\0${text}`;

@@ -312,7 +312,10 @@ export class CommandRun {
     this.clock.resume();
   }
 
-  /** Like `suspend`, but the command is killed without running again if it is terminated before `resume`. */
+  /**
+   * Suspends the command, like `suspend`. The difference is that if the command has to be
+   * terminated before `resume` is called, it is killed while still suspended, and never runs again.
+   */
   fence(): void {
     if (this.activeFence !== null || this.hasEnded) return;
     this.activeFence = new Fence({
