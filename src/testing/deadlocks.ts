@@ -40,7 +40,10 @@ interface Operation {
   readonly isLimited: boolean;
 }
 
-/** Both maps are keyed by the ids of requests. */
+/**
+ * The state of one member. `open` holds the operations that it is waiting for. Both maps are keyed
+ * by the ID of the member's request to its agent.
+ */
 interface WatchedMember {
   readonly open: Map<number, Operation>;
   /** Descriptions of the locks that the member holds. */

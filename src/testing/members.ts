@@ -19,7 +19,10 @@ import type { LineWatcher } from './deadlocks.ts';
 /** The members, inputs and faults of a cluster for `startCluster`. */
 export interface ClusterOptions<P = Procedures> {
   readonly masters: number;
-  /** With true, members join and leave independently. By default all of them meet at the start. */
+  /**
+   * If true, members join and leave independently. By default, they wait for each other and start
+   * together.
+   */
   readonly join?: boolean;
   /** Inputs by name. */
   readonly inputs?: Readonly<Record<string, string | Uint8Array>>;

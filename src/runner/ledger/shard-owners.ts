@@ -261,8 +261,8 @@ export class ShardOwners {
   }
 
   /**
-   * The counts of the whole job, as root sums them. Until root has done so, they come from the
-   * local states.
+   * The item counts of the whole job, as summed by the root master. Until those totals are
+   * available, the counts come from this master's own copies of the shard states.
    */
   counts(): LedgerCounts {
     const totals = this.rank === 0 ? this.sum() : this.reports[0]?.totals;
@@ -270,7 +270,10 @@ export class ShardOwners {
     return this.totals ?? countsOf(this.logs.map(({ state }) => state));
   }
 
-  /** False while `counts` comes from local states, which may not have been read yet. */
+  /**
+   * False while `counts` relies on this master's own copies of the shard states, whose logs it may
+   * not have read yet.
+   */
   get hasTotals(): boolean {
     return this.totals !== null;
   }

@@ -1,4 +1,7 @@
-/** The options, ports and counters that the ledger, its shards and its readers share. */
+/**
+ * The options, counters and ports (interfaces to files, locks, the clock and so on) shared by the
+ * ledger, its shards and its readers.
+ */
 import type { Clock } from '../../base/ports/clock.ts';
 import type { ResultPort } from '../../base/ports/results.ts';
 import type { SharedDirectory } from '../../base/ports/directory.ts';
@@ -128,7 +131,7 @@ export interface ReaderContext {
    * the transactions up to this number. `beforeApply` is not called for the skipped transactions.
    */
   readonly deltasUntil?: number | undefined;
-  /** The error that ended the ledger, or null. */
+  /** The error that has permanently stopped the ledger (see `Ledger.abandon`), or null. */
   ended(): Error | null;
   /** Called before each transaction is applied, with the state that precedes it. */
   beforeApply?(transaction: Transaction, state: ShardState): void;

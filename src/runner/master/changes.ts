@@ -263,7 +263,7 @@ export class Changes {
       if (text !== null) ports.log.warn(DESPITE_QUIET, text);
   }
 
-  /** Counts the results that the previous run selected and this one does not. */
+  /** Reports how many results the previous run selected and this one does not. */
   private async reportLeftBehind(ledger: Ledger): Promise<void> {
     const { ports, view } = this.firstMembership;
     if ((ledger.counts().earlier ?? 0) === 0) return;

@@ -535,8 +535,9 @@ export class JobWork {
     await this.changes?.reportDoubts(ledger);
     if (run.revisions.some(({ declared }) => declared !== undefined))
       await ports.corpus(view.epoch).settleSaved?.((text) => ports.log.warn(DESPITE_QUIET, text));
-    // This check is needed only if a command ran. With several masters, assume that one did,
-    // because the root master does not know the others' attempt counts.
+    // Warn about files that appeared among the inputs during the run, which the commands may have
+    // written. That check is needed only if a command ran. With several masters, assume that one
+    // did, because the root master does not know the others' attempt counts.
     if (view.members.length > 1 || work.counters.attempts > 0)
       await warnOfAppeared(corpus, options, ports.log);
     if (run.outdated.size > 0)

@@ -45,5 +45,8 @@ const RUN_DEFAULTS = {
 
 export type MasterOptions = MembershipOptions & TaskOptions & RunOptions;
 
-/** The library and the command line both start from these, so that their masters can share a job. */
+/**
+ * The library and the command line use the same defaults, so that masters started by either can
+ * work on the same job.
+ */
 export const MASTER_DEFAULTS = { ...MEMBERSHIP_DEFAULTS, ...TASK_DEFAULTS, ...RUN_DEFAULTS };

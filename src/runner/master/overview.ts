@@ -22,7 +22,10 @@ import type { ViewMembership } from '../../coordinator/members/membership.ts';
 import { memberIntervalsOf } from '../../coordinator/members/intervals.ts';
 import { displayHost } from '../scheduler/work-status.ts';
 
-/** Space reserved for the fixed part, including shards and failures, and for each member. */
+/**
+ * The overview file has room for `HEAD_BYTES` of job-wide data, including shards and failures, plus
+ * `MEMBER_BYTES` for each member.
+ */
 const HEAD_BYTES = 6_144;
 const MEMBER_BYTES = 384;
 const WRITE_MS_MIN = 1_000;

@@ -1,6 +1,6 @@
 /**
- * Runs a master without importing change detection or exploration, which agents do not need.
- * master.ts supplies them through `commands`.
+ * Runs a master without importing the code for change detection or exploration, which agents do not
+ * need. For a master that runs commands, master.ts passes that code in the `commands` argument.
  */
 import { keyFingerprint } from '../../coordinator/rpc/index.ts';
 import { configurationDigest } from './configuration.ts';
@@ -53,8 +53,9 @@ export const runPlainMaster = (
     control: withStops(bound.control, requests),
     requests,
     workOf: (member, lifecycle) => {
-      // The member's own options and ports take precedence, because they can change when the master
-      // rejoins.
+      // `member` describes this master's current membership in the run. Its options and ports
+      // (interfaces to files, locks and so on) override the initial ones, because they can change
+      // when the master rejoins.
       const merged = { ...options, ...member.options };
       const own = {
         options: hasReopenedJob ? withoutReruns(merged) : merged,

@@ -46,7 +46,8 @@ export class WorkPublisher {
       this.published?.imported !== next.imported ||
       this.published.measuring !== next.measuring ||
       stopOf(lifecycle.state) !== null;
-    // While all workers are busy, the numbers serve only progress displays.
+    // If no peer is waiting for the report, as when all workers are busy, it is needed only for
+    // progress displays and can be published less often.
     const pauseMs = isAwaited
       ? largeViewPollMsOf(membership)
       : Math.max(BUSY_POLL_MS, memberIntervalsOf(membership).pollMs);

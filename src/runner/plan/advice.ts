@@ -5,7 +5,7 @@ import { shellLine } from '../../base/template/expansion.ts';
 import type { Advice, PlanNotice } from './notices.ts';
 import { hasReason } from './reasons.ts';
 
-/** Such as "to keep them". */
+/** Formats the purpose of the advice, such as "to keep them" or "to rerun the first 20". */
 export const purposeText = ({ purpose, first }: Advice, count: number): string => {
   if (first !== undefined) return `to ${purpose} the first ${first}`;
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;

@@ -26,7 +26,7 @@ import { hasReason, reasonsText, type Reason } from './reasons.ts';
 
 export interface Advice {
   readonly purpose: 'rerun' | 'keep';
-  /** To be added to the job's command line. */
+  /** The options that the user should add to the job's command line. */
   readonly options: readonly string[];
   /** Set if the group has too many items to list. The options then cover only this many. */
   readonly first?: number;

@@ -142,7 +142,10 @@ const planOfResult = (reasons: readonly Reason[], run: Remedy): ItemPlan => {
 export const hasBuiltInId = ({ parameters = [] }: InputFacts): boolean =>
   !parameters.some(({ name }) => name === 'id');
 
-/** Empty if the two versions of an input have the same name and values. */
+/**
+ * Compares the names and column values of two versions of an input, and returns the difference as a
+ * reason. The list is empty if there is no difference.
+ */
 export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
   const columns = differingColumns(before.parameters ?? [], now.parameters ?? []);
   const kind = inputIdentity(before) === inputIdentity(now) ? 'columns' : 'renamed';

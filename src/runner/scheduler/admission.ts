@@ -154,7 +154,7 @@ export class ResourceAdmission implements ClaimLimits {
     };
   }
 
-  /** True while the next item is known to wait for running commands. */
+  /** True while the next item is known not to fit until running commands free their resources. */
   get isFull(): boolean {
     return this.admitted.size > 0 && this.context.clock.now() < this.fullUntilMs;
   }

@@ -17,7 +17,7 @@ import {
   exitStatusText,
 } from '../../base/records/items/failure-reasons.ts';
 
-/** This master's own event counts. */
+/** Statistics about the work of this master alone, rather than of the whole job. */
 export interface WorkCounters {
   attempts: number;
   published: number;
@@ -25,7 +25,7 @@ export interface WorkCounters {
   adopted: number;
   imported: number;
   refusedInputs: number;
-  /** The first refused inputs. */
+  /** The first few inputs that this master rejected. `refusedInputs` counts all of them. */
   readonly refused: { readonly name: string; readonly reason: string }[];
   staleRefused: number;
   duplicatesRefused: number;
@@ -81,8 +81,8 @@ const hasProcessEnded = ({ exitStatus, signal }: CommandResult): boolean =>
   (exitStatus ?? signal) !== null;
 
 /**
- * With --feedback, a command that reaches its time limit has not failed, and its files are still
- * used.
+ * True if the command of a --feedback job was ended by its time limit. Such a command is searching
+ * for new inputs, so the timeout is not a failure, and the files that it wrote are still used.
  */
 const isEndedSearch = (
   result: CommandResult,

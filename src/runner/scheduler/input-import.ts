@@ -487,7 +487,8 @@ export class InputImport {
     if (this.batch.length > 0) await this.flush();
     await ledger.selector.kept.write();
     if (this.isOpen) await this.rewritten.follow();
-    // An idle import must not write, because the vote on ending the job may start at any moment.
+    // Withdrawing items writes to the ledger, so skip it once the import counts as closed: the vote
+    // on ending the job, which forbids writes, may then start at any moment.
     if (this.isOpen) await this.removeFailures(await this.rewritten.withdrawFailed());
     this.step({ kind: 'paused', hasFound: this.found > 0 });
     this.reportCounts();

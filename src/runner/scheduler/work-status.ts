@@ -40,7 +40,8 @@ export const displayFailure = (
 });
 
 /**
- * Adds the busy workers of the peers to root's `busy`. Returns null if a peer does not report them.
+ * The number of busy workers in the whole job: the root master's own count, `busy`, plus those that
+ * its peers report. Returns null if any peer has not reported a count.
  */
 export const totalBusyWorkers = (
   busy: number,

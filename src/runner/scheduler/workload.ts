@@ -66,7 +66,10 @@ export interface Workload {
    * later.
    */
   evaluate(loop: WorkLoop, running: RunningAttempt, result: CommandResult): void;
-  /** Runs `store`, which submits the attempt's result, if there is one, to the ledger. */
+  /**
+   * Calls `store`, the function that submits the attempt's result (if any) to the ledger. This hook
+   * lets a workload track which results have not been submitted yet.
+   */
   submit(lease: Lease, result: CommandResult, store: () => Promise<void>): Promise<void>;
   /** Returns a promise that the next claim must wait for, or null. */
   beforeClaim(): Promise<void> | null;

@@ -50,8 +50,9 @@ export const awaitMembersGone = async (
 };
 
 /**
- * True if the members of `view` run an old release that does not read stored requests (formats 1 to
- * 4). False if they all turn out to have exited or died before `signal` aborts.
+ * True if the members of `view` run an old release (job formats 1 to 4) that does not read stored
+ * requests. Returns false even for such members if they all turn out to have exited or died before
+ * `signal` aborts.
  */
 export const hasLegacyMasters = async (
   ports: WatchPorts,

@@ -18,7 +18,10 @@ import type { View } from '../../base/records/record-kinds.ts';
 import type { ControlPorts } from '../../base/ports/master.ts';
 import { RECONNECT_MS_MAX } from '../../coordinator/members/outage-policy.ts';
 
-/** The pauses between polls double, so that a user waits little and a long watch costs few requests. */
+/**
+ * The pause between polls starts at `first` and doubles up to `max`, so that a short watch ends
+ * promptly and a long one makes few requests to the file server.
+ */
 const POLL_MS = { first: 25, max: 250 };
 /**
  * The longest delay that has been measured between a write and its becoming visible on another

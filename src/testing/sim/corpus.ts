@@ -198,8 +198,8 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
   }
 
   /**
-   * Stores a file that is named after its digest. If the file already exists with different
-   * content, it is damaged.
+   * Stores a file that is named after its digest. Throws E_RECORD if a file of that name already
+   * exists with different content, because that file must be damaged.
    */
   private async store(
     directory: SimulatedDirectory,

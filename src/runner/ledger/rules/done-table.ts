@@ -101,7 +101,7 @@ export interface DoneRow {
   readonly token: number;
   /** The digest of the result record, or null if the item has no such record. */
   readonly record: Uint8Array | null;
-  /** 0 if the item ran in format 1, which recorded no revisions. */
+  /** 0 if the item ran under the oldest on-disk job format (1), which recorded no revisions. */
   readonly revision: number;
   /**
    * The digest of the identity. Zeros for an item without a name, and for a file that a command
@@ -231,7 +231,7 @@ export class DoneTable {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_AT);
   }
 
-  /** Adds the identities of the rows in this selection or a later one. */
+  /** Adds to `into` the identity digests of the rows last selected in `selection` or later. */
   collectIdentities(into: DigestSet, selection: number): void {
     const { rows } = this;
     for (let entry = 0; entry < rows.count; entry++)

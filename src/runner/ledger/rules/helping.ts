@@ -38,7 +38,10 @@ const READ_POLLS_MAX = 8;
  */
 const TURNS_MAX = 32;
 
-/** Chooses among shards that are ordered by backlog, largest first. The first get the most helpers. */
+/**
+ * Chooses the shard that the master with this rank helps with. `shards` is sorted by backlog,
+ * largest first, and the shards near the front are chosen by the most ranks.
+ */
 export const shardToHelp = <T>(shards: readonly T[], rank: number): T | undefined => {
   const place = (rank % CHOICES) / CHOICES;
   return shards[Math.floor(place ** 2 * shards.length * FULLEST_SHARE)];

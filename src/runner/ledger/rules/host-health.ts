@@ -53,8 +53,9 @@ export class HostHealth {
   readonly examples: ObservedFailure[] = [];
 
   /**
-   * `items` is the state before the transaction. `isCounted` means that its failures were already
-   * passed to `recordFailure`.
+   * Records the claims, successes and failures in a transaction. `items` is the state before the
+   * transaction. `isCounted` means that the transaction's failures were already passed to
+   * `recordFailure`, and must not be counted again.
    */
   note(
     { incarnation, operations }: Pick<Transaction, 'incarnation' | 'operations'>,

@@ -84,7 +84,7 @@ export class ItemTable {
   private readonly heldHashes = new HashIndex();
   /** The number of held and packed items that also have a done row, because they are run again. */
   private again = 0;
-  /** Built on first use, because only a scan of files needs it. */
+  /** The index for `keysOf`. Built on first use, because only a scan of input files needs it. */
   private identities: IdentityIndex | null = null;
   private changes: TableChanges | null = null;
 
@@ -158,7 +158,10 @@ export class ItemTable {
     return digests.some((digest) => this.done.hasIdentity(entry, digest));
   }
 
-  /** The keys of the items that are inputs with this identity. `digest` is its name digest. */
+  /**
+   * The keys of all items whose input has this identity (path or name). `digest` is the digest of
+   * `identity`.
+   */
   keysOf(identity: string, digest: Buffer): string[] {
     this.identities ??= new IdentityIndex(this.done, this.held);
     const packed = this.packed

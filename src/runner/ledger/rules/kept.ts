@@ -90,7 +90,10 @@ export const applyKeep = (
   return { done: done.length, failed };
 };
 
-/** The finished items of one shard that a run has named. A done item takes one byte. */
+/**
+ * The finished items of one shard that a run has named. To save memory, a done item is stored as a
+ * one-byte flag for its table row rather than by its key.
+ */
 export class NamedItems {
   private table: DoneTable | null = null;
   /** 1 for each named row of `table`. */

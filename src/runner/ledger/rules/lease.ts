@@ -37,7 +37,10 @@ export type TransitionRefusal =
   | 'duplicate'
   /** This grant already has a different outcome, such as a commit of another record. */
   | 'conflict'
-  /** The `final` flag of a failure contradicts the attempts and the limit. */
+  /**
+   * A `fail` operation whose `final` flag is wrong. The flag must be set if and only if the item
+   * has reached the operation's attempt limit.
+   */
   | 'wrong-limit';
 
 export type ItemTransition = ItemState | TransitionRefusal;
@@ -354,8 +357,9 @@ export const lossesAlone = ({ losses = 0 }: Pick<ItemState, 'losses'>): number |
   losses < LOSSES_BEFORE_ALONE ? null : losses - LOSSES_BEFORE_ALONE;
 
 /**
- * The number of a lease's attempt among all that may have started, including those that were
- * interrupted or lost and so do not count against the limit.
+ * The sequence number of the current attempt. It counts every attempt that may have started,
+ * including those that were interrupted or whose master died, even if they do not count against the
+ * attempt limit.
  */
 export const attemptNumber = ({
   attempts,

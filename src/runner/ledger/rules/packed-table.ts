@@ -173,7 +173,7 @@ export class PackedTable {
     return entries.toSorted((a, b) => a - b);
   }
 
-  /** Adds the identities of the items in this selection or a later one. */
+  /** Adds to `into` the identity digests of the items last selected in `selection` or later. */
   collectIdentities(into: DigestSet, selection: number): void {
     this.each(ANY_PHASE, (pack, row) => {
       if (pack.selection(row) >= selection) into.add(pack.view, row * ROW_BYTES + IDENTITY_AT);

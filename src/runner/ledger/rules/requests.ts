@@ -42,14 +42,20 @@ import {
 } from './selection.ts';
 
 export interface NewItem extends ItemInput {
-  /** SHA-256 of the content. It becomes the key, unless another input already has it. */
+  /**
+   * SHA-256 of the content. It becomes the item's key, unless that key already belongs to another
+   * input with the same content.
+   */
   readonly item: string;
   /**
    * True if the item is identified by its path or name as well as its content, so that inputs with
    * equal content are distinct items.
    */
   readonly isNamed?: boolean;
-  /** `item` is the key of a done item whose file was not read, so its content is not known. */
+  /**
+   * Set if the input's file was not read, because its item is already done. `item` then holds that
+   * item's key, which is not necessarily the digest of its content.
+   */
   readonly isFinished?: true;
 }
 
@@ -471,7 +477,10 @@ const selectionOperationFor = (
   return input === null ? { kind, item } : { kind, item, input };
 };
 
-/** The input that a `select` of this item must store, or null. */
+/**
+ * The input fields that a `select` operation must store for this item, or null if the stored ones
+ * need no update.
+ */
 export const selectedInput = (
   known: ItemState,
   found: NewItem,

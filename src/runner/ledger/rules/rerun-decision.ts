@@ -3,7 +3,10 @@
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 
-/** The paths for which it is unknown whether a result is up to date. None of these causes a rerun. */
+/**
+ * Paths that change detection could not compare, so that it cannot tell whether a result is up to
+ * date. None of them causes a rerun.
+ */
 export interface Doubts {
   /** The paths that have changed while a command ran. */
   readonly doubted: readonly string[];
@@ -14,8 +17,8 @@ export interface Doubts {
 }
 
 /**
- * Whether the attempt with this token is outdated. For an attempt without such a decision, only the
- * version of its command is compared.
+ * Whether the result of the attempt with this lease token is outdated. If an attempt has no
+ * `RerunDecision`, the ledger checks only whether it ran an outdated version of the command.
  */
 export interface RerunDecision extends Partial<Doubts> {
   readonly token: number;

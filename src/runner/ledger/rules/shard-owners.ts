@@ -127,8 +127,8 @@ const inOrder = (numbers: Iterable<number>): number[] =>
   [...new Set(numbers)].sort((a, b) => a - b);
 
 /**
- * Pending items per lease: an estimate of how long the current workers will take to empty these
- * shards.
+ * An owner's backlog: the number of pending items per leased item in its shards. This estimates how
+ * long the current workers will take to empty those shards.
  */
 const backlogOf = ({ pending, leased }: OwnShardsReport): number => pending / (leased + 1);
 

@@ -193,7 +193,7 @@ export class Compaction {
 
   /**
    * Runs one task in the background. A failure is only logged, because the next snapshot makes up
-   * for it. A programming error ends the ledger.
+   * for it. A programming error, however, is fatal and stops the ledger.
    */
   #work(what: string, part: () => Promise<void>): void {
     if (this.#working !== null) return;

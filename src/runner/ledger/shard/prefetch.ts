@@ -53,7 +53,10 @@ export const cacheTransactions = (state: ShardState, files: TransactionFiles): v
 const pathsIn = (segment: string, { after, until }: Range): string[] =>
   Array.from({ length: until - after }, (_, index) => `${segment}/${after + 1 + index}.json`);
 
-/** The files are in the order of `paths`. No read starts once `bytesMax` is reached. */
+/**
+ * Reads files concurrently, and returns them in the order of `paths`. No further read starts once
+ * `bytesMax` bytes have been read.
+ */
 const fetchFiles = async (
   { lanes, read }: Prefetcher,
   paths: readonly string[],

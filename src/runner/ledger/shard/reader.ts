@@ -56,7 +56,10 @@ export class ShardReader {
   readonly #context: ReaderContext;
   /** Called after each transaction is applied, with the size of its file. */
   readonly #onApplied: Listener | undefined;
-  /** The duration of the last single read. */
+  /**
+   * How long `#readNext` took to read the last transaction. If that was slow, the following
+   * transactions are read in parallel.
+   */
   #readMs = 0;
   /** The last transaction that the latest listing showed. */
   listedUntil = 0;

@@ -6,8 +6,8 @@
  */
 
 /**
- * Time reserved for killing commands, syncing results and leaving: a twentieth of the limit within
- * these bounds, but at most half of the limit.
+ * The time reserved for killing commands, syncing results and leaving is a twentieth of the time
+ * limit, clamped between `RESERVE_MS_MIN` and `RESERVE_MS_MAX`. It never exceeds half of the limit.
  */
 const RESERVE_DIVISOR = 20;
 const RESERVE_MS_MIN = 5_000;
