@@ -2,8 +2,9 @@
  * Helpers that catch errors and time out hung operations while other masters are waiting for this
  * one, as in a lock proof.
  *
- * A master must turn an ordinary exception into a message to its peers, which would otherwise see
- * only a timeout. Interruptions and programming errors always propagate.
+ * Programming errors, and the errors thrown when the master is interrupted or an operation is
+ * aborted, always propagate. Any other error is called ordinary here. A master must turn an
+ * ordinary error into a message to its peers, which would otherwise see only a timeout.
  */
 import { boundedText, errnoOf, FlockstepError, isProgrammingError } from '../errors/errors.ts';
 import type { Clock } from '../ports/clock.ts';

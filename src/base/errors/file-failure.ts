@@ -4,8 +4,9 @@
  *   again     the error may be transient: the whole step is retried, with a new file
  *   give-up   the error is permanent or has lasted too long: this master exits, and the others continue
  *
- * A master gives up before the others can take over its leases, and reports the failure as the
- * cause. It gives up at once on a full disk, so that the user can free space and resume the job.
+ * A master stops retrying before the others would presume it dead and take over its leases, so that
+ * it can report the file error as the cause of its exit. It gives up at once on a full disk, so
+ * that the user can free space and resume the job.
  */
 import { NO_SPACE_ERRNOS } from './errors.ts';
 

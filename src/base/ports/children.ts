@@ -58,7 +58,10 @@ export interface Unmeasured {
   readonly isOfHost?: true;
 }
 
-/** The files on which the sanitizer build has crashed. The key is the file's path. */
+/**
+ * The files that crashed the sanitizer build (the build of the target given with
+ * `--sanitizer-build`). The key is the file's path.
+ */
 export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
 
 /** The result of `copyInput`. If `copy` is absent, the executor gets the original input. */
@@ -71,7 +74,10 @@ export interface ChildrenPort {
   outOf(batch: string): string;
   /** Copies the file `path` for the executor, which may change it. The copy lasts until `remove`. */
   copyInput?(batch: string, path: string): Promise<CopiedInput>;
-  /** Creates {out}, and adds the settings that the executor needs to the worker's assignment. */
+  /**
+   * Creates {out}, and adds the settings that the executor needs to `assignment`, which describes
+   * the command that the worker is about to run.
+   */
   equip(batch: string, worker: number, assignment: Assignment): Assignment;
   /**
    * Measures the coverage of the files in {out}. If the executor's `input` is given, it is measured

@@ -26,7 +26,8 @@ export interface RegisterWriter {
    * Writes one frame, as a line of exactly `capacity` bytes including the newline. Even sequence
    * numbers overwrite the first line, and odd ones the second. If another client may read the file,
    * also sets its length to `2 * capacity + sequence % 32`, so that the length changes with every
-   * write. Synchronous, and synced if the mount needs it. Throws a `storeError`.
+   * write. The call blocks, and syncs the file if the mount requires that. Throws a `storeError`
+   * (base/errors/errors.ts).
    *
    * `inBurst` is a hint that writes are following each other quickly. The writer may then rewrite
    * more of the file than the one line, if that saves a request to the server. The resulting
@@ -57,7 +58,7 @@ export type OpenDirect = (path: SharedPath) => DirectFile;
 export interface TrailWriter {
   /**
    * Writes one frame, and removes all but the last few. An early reader may find the file half
-   * written. Synchronous, and synced if the mount needs it. Throws a store error.
+   * written. The call blocks, and syncs the file if the mount requires that. Throws a `storeError`.
    */
   write(frame: Uint8Array, sequence: number): void;
 }

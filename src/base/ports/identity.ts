@@ -7,7 +7,8 @@ import type { LockKind } from '../records/lock-kinds.ts';
 
 export interface ClientIdentity {
   /**
-   * The kernel's boot id and the superblock of the coordination directory; at most 255 characters.
+   * The kernel's boot id, followed by the device number of the coordination directory's mount. At
+   * most 255 characters.
    */
   readonly client: string;
   /**

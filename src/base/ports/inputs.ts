@@ -238,9 +238,9 @@ export interface StepSource {
    * writes nothing and does not wait for upstream jobs.
    */
   enter(job: EnteredJob | null, epoch: string | null): EnteredStep;
-  /** Call this after the scan of a dry run. */
+  /** Returns what a dry run reports about the step. Call this after the dry run's scan. */
   previewed(): Promise<StepPreview>;
-  /** Removes what was prepared for the commands. */
+  /** Removes the files that this source prepared for the commands. */
   close(): Promise<unknown>;
 }
 
@@ -290,8 +290,9 @@ export type Made =
   { readonly made: MadePath[]; readonly notice?: string } | { readonly failure: string };
 
 /**
- * Call this after a command has succeeded. A command that was terminated at a limit (`isAtLimit`)
- * is not required to have created its paths.
+ * Checks which of its declared paths a command created. Call this after the command has succeeded.
+ * A command that was terminated at a time or memory limit (`isAtLimit`), which `--accept-exit` can
+ * count as success, is not required to have created its paths.
  */
 export type FindMade = (isAtLimit: boolean) => Promise<Made>;
 
@@ -308,7 +309,11 @@ export type PreparedPaths =
 export interface AttemptControl {
   /** The item's key in the ledger. */
   readonly item?: string;
-  /** Waits until the lease is confirmed. Returns false if the command will not start. */
+  /**
+   * Waits until the master may start commands, which it may not while it suspects that it was
+   * evicted. Returns false if the command will not start, for example because its lease was
+   * revoked.
+   */
   readonly isWanted: () => Promise<boolean>;
   /** Warns the user about what happened to one of their files. */
   readonly warn: (text: string) => void;

@@ -8,9 +8,9 @@
  * a crash, every line whose append resolved is read back; other lines may be complete, partial or
  * missing. After a failed append, the journal refuses further appends until it is reopened.
  *
- * After `open` and before the first append, call `replace` with the lines to retain. This makes the
- * contents definite. Otherwise, lines that the previous writer never synced could still be lost,
- * and that writer could still append more if it was only stalled.
+ * After `open` and before the first append, call `replace` with the lines to retain. Until then,
+ * the contents can still change: lines that the previous writer never synced could be lost, and
+ * that writer could append more if it was only stalled.
  */
 export interface JournalContents {
   /** The lines in order, without newlines. Includes a truncated last line. */
@@ -64,8 +64,9 @@ export interface SegmentHandle {
 }
 
 /**
- * The file operations of one journal, real or simulated. coordinator/rpc/journal.ts calls them in the order
- * that gives the guarantees of JournalPort. Failures are store errors.
+ * The file operations of one journal, real or simulated. coordinator/rpc/journal.ts calls them in
+ * the order that gives the guarantees of JournalPort. A failure is thrown as a `storeError`
+ * (base/errors/errors.ts).
  */
 export interface JournalFiles {
   /** For messages. */

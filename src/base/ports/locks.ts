@@ -35,8 +35,8 @@ export interface LockDescriptor {
    */
   tryExclusive(): Promise<LockOutcome>;
   /**
-   * Reads at most 4096 bytes through this descriptor. Throws a store error with errno EACCES if
-   * another descriptor's lock blocks reads (SMB).
+   * Reads at most 4096 bytes through this descriptor. Throws a `storeError` (base/errors/errors.ts)
+   * with errno EACCES if another descriptor's lock blocks reads (SMB).
    */
   read(): Promise<Uint8Array>;
   /** Closing releases the lock. */
@@ -46,7 +46,7 @@ export interface LockDescriptor {
 /** An open directory. Names are resolved relative to its descriptor, not to its path. */
 export interface DirectoryAnchor {
   readonly identity: FileIdentity;
-  /** Opens an existing regular file relative to the anchor. Throws a store error. */
+  /** Opens an existing regular file relative to the anchor. Throws a `storeError`. */
   openLock(name: string): Promise<LockDescriptor>;
   /**
    * Creates the lock file if needed and, while holding its lock, writes `record` if the file is

@@ -83,7 +83,7 @@ export interface ResultPort {
   stage(item: string, token: number): Promise<string>;
   /**
    * Hashes the files in {out} and sorts them by name. Follows no symbolic link. Refuses special
-   * files and outputs over the budget.
+   * files, and output that exceeds the limits on what one attempt may leave in {out}.
    */
   inventory(item: string, token: number): Promise<Inventory>;
   /**

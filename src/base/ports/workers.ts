@@ -1,7 +1,9 @@
 /**
  * The interface between a master and its workers. Workers run commands, and each belongs to exactly
- * one master. A worker cycles through READY -> ASSIGNMENT -> RESULT -> READY and ends with
- * STOP(token) -> ACK(token). schemas/worker-*.json defines the messages.
+ * one master. They exchange messages in the cycle READY -> ASSIGNMENT -> RESULT -> READY, where the
+ * assignment is the master's instruction to run one command. At shutdown, the master sends STOP
+ * with a token (unrelated to a lease's token), which the worker echoes in its ACK.
+ * schemas/worker-*.json defines the messages.
  */
 import type { AttemptDependencies, Parameters, AttemptUsage } from '../records/items/item.ts';
 import type { FollowedMap, MapCall } from './map-calls.ts';
@@ -187,8 +189,9 @@ export interface ShutdownOutcome {
 }
 
 /**
- * Enforces a delay between command starts. Before an item's command starts, its lease must take the
- * turn, which only one lease can hold at a time. The delay begins when that turn ends.
+ * Enforces a delay between command starts. The right to start a command is called the turn. An
+ * item's lease must take the turn before the command starts, and only one lease can hold it at a
+ * time. The delay until the next turn begins when the current one ends.
  */
 export interface StartTurns {
   /** How long to wait before checking again, or 0 if `take` may succeed now. */

@@ -85,8 +85,8 @@ export const layout = {
   revisionScope: (epoch: string, revision: number, digest: string): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.only.${digest}`,
   /**
-   * An empty marker directory, created before any attempt records its own programs or paths.
-   * Without it, a run need not check individual attempts for changed dependencies
+   * An empty marker directory, created before any attempt records its own programs or paths. If the
+   * marker is absent, a run need not check individual attempts for changed dependencies
    * (runner/changes/rerun-decisions.ts).
    */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
@@ -112,7 +112,7 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}.listed`,
   selectionRefused: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}.refused`,
-  /** The positions of the inputs in the last selections. */
+  /** The order in which the inputs were listed in the most recent selections. */
   orders: (epoch: string): SharedPath => `epochs/${epoch}/orders`,
   /**
    * Records the lists and tables from which the inputs were read, so that edits to them can be
@@ -210,8 +210,9 @@ export const layout = {
     { since, number }: { readonly since: number; readonly number: number },
   ): SharedPath => `epochs/${epoch}/derived/summaries/${shard}/${since}-${number}.jsonl`,
   /**
-   * The completion records (`endings`) of the items that finished in a retired segment. The file is
-   * named after the segment's first transaction.
+   * The completion records (called `endings` on disk), which give the exit status, time and host of
+   * each item that finished in one ledger segment. They are saved here before the segment is
+   * removed. The file is named after the segment's first transaction.
    */
   endings: (epoch: string, shard: number, first: number): SharedPath =>
     `epochs/${epoch}/ledger/${shard}/endings-${first}.json`,
@@ -220,7 +221,10 @@ export const layout = {
   coverageSegment: (epoch: string, segment: number): SharedPath =>
     `epochs/${epoch}/coverage/${segment}`,
   locks: (epoch: string): SharedPath => `epochs/${epoch}/locks`,
-  /** Includes the view, because a stopped master of an earlier view may hold its lock forever. */
+  /**
+   * A shard's lock file. The name includes the view number, because a stalled master from an
+   * earlier view may hold its lock forever.
+   */
   shardLock: (epoch: string, shard: number, view: number): SharedPath =>
     `epochs/${epoch}/locks/${shard}.${view}.lock`,
   logs: (epoch: string): SharedPath => `epochs/${epoch}/logs`,

@@ -100,8 +100,9 @@ export const CLUSTER_TIMEOUT_MS_MAX = 3_600_000;
 /** A write is late if a reader cannot see it this long after learning of it. */
 export const VISIBILITY_DEADLINE_MS = 2_000;
 /**
- * How long a file that is known to exist may stay absent or empty. This is three times the slowest
- * measured visibility: 5 s on CephFS, whose clients learn of changes once per tick of the server.
+ * How long a file that is known to exist may stay absent or empty. This is three times the longest
+ * delay that was measured before a write became visible: 5 s on CephFS, whose server tells clients
+ * about changes only periodically.
  */
 export const VISIBILITY_TIMEOUT_MS = 15_000;
 /**
@@ -131,8 +132,9 @@ export const OUTPUT_FILES_MAX_DEFAULT = 100_000;
  */
 export const OUTPUT_FILES_MAX = 1_000_000;
 /**
- * How many bytes of each output stream are stored per attempt, in the log and in the stream's own
- * file.
+ * The default of `--max-output`: how many bytes of each output stream are stored per attempt. It
+ * applies both to the master's log and to the file that holds a stream too long for the result
+ * record.
  */
 export const STREAM_BYTES_MAX_DEFAULT = 64 * 1024 * 1024;
 /** The standard output kept in a published result. The digest always covers the whole stream. */

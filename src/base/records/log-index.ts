@@ -24,7 +24,8 @@ export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
 
 /**
  * Builds the index line for log lines that were written at the offset `from`. Returns null if the
- * log is still small enough to scan, and none of the lines has `leftoversKilled` set.
+ * log is still small enough to scan, and none of the lines has `leftoversKilled` set. That flag
+ * means that the command left background processes running, which were then killed.
  */
 export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogIndex | null => {
   const items = new Map<

@@ -1,6 +1,6 @@
 /**
- * Stored records and item keys refer to each `--with` option by name. If the user gave no name, one
- * is derived from the path.
+ * Names the inputs that all items share (`--with`). Stored records and item keys refer to each
+ * `--with` option by name. If the user gave no name, one is derived from the path.
  */
 import { hash } from 'node:crypto';
 import { tidyPath } from '../strings/paths.ts';

@@ -94,7 +94,10 @@ interface CommandContext {
   readonly source: CommandSource;
   /** The working directory. */
   readonly here: string;
-  /** Extra words to treat as part of every command. */
+  /**
+   * Paths to treat as if every command named them. Callers pass the files named `PATH.*` next to
+   * each `--with` file, such as its index, which a program may read without being told to.
+   */
   readonly further: readonly string[];
 }
 
@@ -223,7 +226,8 @@ const pathsOf = (
 };
 
 /**
- * `here` is the working directory. `further` lists extra words to treat as part of every command.
+ * Returns the function that lists an item's paths. `here` is the working directory, and `further`
+ * lists paths to treat as if every command named them (see `CommandContext`).
  */
 export const fileWordsOf = (
   source: CommandSource,

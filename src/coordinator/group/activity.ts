@@ -26,8 +26,9 @@ export interface ProgramObserver {
   /** Whether the program has requested an item and currently holds none. */
   readonly awaitsItem: () => boolean;
   /**
-   * Whether the program is running a procedure for another member, or relays messages for other
-   * processes.
+   * Whether the program is running a procedure for another member, or has declared that it relays
+   * messages for other processes. A relaying program never counts as idle, because it decides for
+   * itself when those processes are stuck.
    */
   readonly isServing: () => boolean;
   /** Returns null if the program's process cannot be inspected. */

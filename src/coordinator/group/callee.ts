@@ -61,7 +61,10 @@ export class Callee {
     this.admission.retainCallers(this.context.rosters.current.ids);
   }
 
-  /** Refuses further calls, and lets the commits in progress finish. */
+  /**
+   * Called when this member leaves. Refuses further calls, and gives the running calls of
+   * stateful procedures time to commit, that is, to store their effects in the journal.
+   */
   async drain(): Promise<AcceptedCalls> {
     const accepted = this.admission.close();
     await this.stateful.drain();
@@ -120,9 +123,9 @@ export class Callee {
   }
 
   /**
-   * Asks the program to run a procedure. Returns null if the member is leaving, or if a procedure
-   * of effect class `outside` misses its deadline. Other procedures are retried, and this throws if
-   * every attempt misses the deadline.
+   * Asks the program to run a procedure. Returns null if the member is leaving, or if the procedure
+   * misses its deadline and must never be rerun (its effect class is `outside`). Other procedures
+   * are retried, and this method throws if every attempt misses the deadline.
    */
   private async ask(
     { procedure, effect, deadlineMs }: DeclaredProcedure,

@@ -158,9 +158,10 @@ export class Collectives {
   }
 
   /**
-   * Chooses, once, the view that the program's first operation expects: the newest view that was
-   * reached by joins alone, but no later than `view`, the last one that the program has seen. Members
-   * that join before the first operation therefore do not make it fail.
+   * Chooses, once, the view that the program's first operation expects. This is the newest view
+   * that differs from this member's first view only by added members, but no later than `view`, the
+   * last one that the program has seen. Members that join before the first operation therefore do
+   * not make it fail.
    */
   private pinFirstView(view?: number): number {
     const { rosters } = this.context;

@@ -82,9 +82,10 @@ export class ServedProcedures {
   }
 
   /**
-   * Cancels the open requests of stateful procedures that are still computing their result (the
-   * `decide` and `prepare` steps), by resolving them to null. Nothing has been committed for those
-   * calls, so they have had no effect.
+   * Cancels the open requests of stateful procedures (those whose effects flockstep stores in a
+   * journal) that are still computing their result, by resolving them to null. These are the
+   * requests for the `decide` and `prepare` steps. Nothing has been committed for those calls, so
+   * they have had no effect.
    */
   cancelUncommitted(): void {
     for (const { step, response } of this.openRequests.values())

@@ -1,7 +1,11 @@
 /**
- * Runs the program's procedures of the effect classes `journal` and `marked`. The program computes
- * the result and the effect. The reply is sent only after the effect is durable in the journal of
- * this member's rank.
+ * Runs the program's stateful procedures, which belong to one of two effect classes
+ * (docs/reference/calls.md#effect-classes). A `journal` procedure updates state that flockstep
+ * stores. A `marked` procedure makes an external change and tags it with a mark unique to the call,
+ * so that the change is not repeated after a crash.
+ *
+ * The program computes the result and the effect. The reply is sent only after the effect is
+ * durable in the journal of this member's rank.
  */
 import type { CallResult, ProcedureState } from '../rpc/index.ts';
 import { SerialQueue } from '../../base/async/queues.ts';

@@ -33,7 +33,7 @@ export const NO_TOTALS: CoverageTotals = {
   newEdgeAt: 0,
 };
 
-/** `now` is in Unix milliseconds. */
+/** Converts the log's totals to the statistics shown to users. `now` is in Unix milliseconds. */
 export const campaignOf = (totals: CoverageTotals, now: number): Campaign => {
   const { features: _, newEdgeAt, ...counts } = totals;
   if (newEdgeAt === 0) return counts;

@@ -160,7 +160,10 @@ export interface ItemState extends ItemInput {
    * Absent means 0.
    */
   readonly selection?: number;
-  /** The item still retains its result from before a rerun (runner/ledger/rules/retained.ts). */
+  /**
+   * `--rerun` has made the item pending again, but it retains its old result until the new command
+   * starts (runner/ledger/rules/retained.ts).
+   */
   readonly retains?: true;
   readonly cancelled?: true;
   /** The item was leased when a `cancel` request cancelled it. */
@@ -170,8 +173,8 @@ export interface ItemState extends ItemInput {
   /** How many times the item's command was killed because its master stopped. */
   readonly interruptions?: number;
   /**
-   * How many of those interruptions hit a command that had had its master's entire time limit
-   * available, which suggests that the item cannot finish within that limit.
+   * How many of those interruptions were caused by the master's time limit, even though the command
+   * had nearly all of that time to run. This suggests that the item cannot finish within the limit.
    */
   readonly overruns?: number;
   /** The retry delay set by the last failure. Cleared by the next lease. */
@@ -219,7 +222,7 @@ export interface LedgerCounts {
   readonly setAside?: number;
   /** Items among `done` and `committing` that are outside the selection. */
   readonly earlier?: number;
-  /** Failed items that the selection inherited from an earlier run. */
+  /** Items in the selection that had already failed in an earlier run. */
   readonly failedBefore?: number;
   /** Pending items that have a retry delay, whether or not it has elapsed. */
   readonly delayed?: number;

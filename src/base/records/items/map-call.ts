@@ -10,7 +10,7 @@ const KEY_SUFFIX = '666c6f636b6d6170';
 
 /**
  * The name of the item parameter that shows the call's argument to users. Parameters normally
- * become environment variables, which the hyphen in this name prevents.
+ * become environment variables, but this one does not, because its name contains a hyphen.
  */
 export const SHOWN_VALUE = 'map-value';
 

@@ -11,7 +11,7 @@ export const PYTHON_DIRECTORY = 'python';
 
 /**
  * The names of an item's two values: its function and its arguments. Values normally become
- * environment variables, which the hyphens in these names prevent.
+ * environment variables, but these do not, because their names contain a hyphen.
  */
 export const FUNCTION_PARAMETER = 'python-function';
 export const ARGUMENTS_PARAMETER = 'python-arguments';

@@ -1,6 +1,8 @@
 /**
  * The agent's side of one `iterate` call [P-310]. The client (the library in the user's program)
- * only runs `until` and `step`.
+ * only runs the program's two callbacks: `until`, which decides whether a state is final, and
+ * `step`, which computes the next state. The agent drives these phases, repeating the last four in
+ * each round:
  *
  *   meet         all members recover, then exchange program identities and failures
  *   ┌─ share     rank 0 announces the state; this also confirms that all steps returned

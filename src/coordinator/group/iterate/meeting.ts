@@ -1,6 +1,7 @@
 /**
- * Decides what a member does after a meeting: the exchange of statuses that the members of
- * `iterate` perform at the start and after every failure [P-310].
+ * Decides what a member of `iterate` does after a meeting [P-310]. In a meeting, the members tell
+ * each other their status: which program they run, and any failure that they have had. They meet at
+ * the start and after every failure.
  */
 import type { IterationMessage } from '../../../base/records/generated/iteration-message.ts';
 import { differenceOf } from './identity.ts';

@@ -13,7 +13,10 @@ export class LockServer {
   private readonly changed = new Condition();
   /** The sequence number of each member's latest update. */
   private readonly sequences = new Map<string, number>();
-  /** Null until this member is root and has recovered the decisions of previous roots. */
+  /**
+   * Null until this member is root and has rebuilt the table from the requests that the members
+   * made to previous roots.
+   */
   private table: NamedLockTable | null;
   private hasStartedRebuild = false;
 
