@@ -21,8 +21,9 @@ const parseCount = (value: string | undefined): number | null =>
   value !== undefined && /^[1-9][0-9]{0,5}$/.test(value) ? Number(value) : null;
 
 /**
- * Whether this process is a task of a Slurm job step. Under mpirun, Slurm's step variables describe
- * mpirun's helper step rather than this task.
+ * Whether this process is a task of a Slurm job step. A task of mpirun is not: it inherits Slurm's
+ * variables from the step that mpirun creates to start one daemon per node, so they describe that
+ * daemon rather than this task.
  */
 const isTaskOfStep = (inherited: Environment, launched: Launched): boolean => {
   const environment = outsideRank(inherited);

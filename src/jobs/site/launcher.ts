@@ -53,8 +53,9 @@ const BATCH_JOBS: readonly (readonly string[])[] = [
 ];
 
 /**
- * In order of precedence. The MPI launchers come first: under `salloc` and `mpirun` the Slurm
- * variables describe mpirun's helper step, not its tasks.
+ * The known launchers, in order of precedence. The MPI launchers come first. Inside a Slurm
+ * allocation, `mpirun` creates a job step to start one daemon per node, and the Slurm variables
+ * that its tasks inherit describe that daemon rather than the task.
  */
 export const LAUNCHERS: readonly Launcher[] = [
   {

@@ -1,7 +1,8 @@
 /**
- * Reads and formats the list of results that `gc` has freed, which distinguishes them from lost
- * results. Each line holds a kind and the key of an attempt. If the list is missing, freed results
- * count as lost.
+ * Reads and formats the list of freed results: those whose files `gc` has removed on purpose. The
+ * list distinguishes them from lost results, so if it is missing, they count as lost. Each line
+ * holds the `gc` option that freed the result (`Kind`) and the key of its attempt, a short digest
+ * of the job, item and lease token.
  */
 import type { SharedDirectory } from '../../base/ports/directory.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';

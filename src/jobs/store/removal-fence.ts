@@ -54,8 +54,8 @@ export const endRemoval = async (
 };
 
 /**
- * Removes the bin of the latest `gc`. Masters do this at the start of a view, so only a process
- * that stores files before then needs to call it.
+ * Removes the bin of the latest `gc`. Masters already do this at the start of each view. Call this
+ * only from a process that stores files before the view has started, as the Python executor does.
  */
 export const endRemovals = async (ports: LogPorts, output: string): Promise<void> => {
   const { state } = await readAt(ports, await listedPosition(ports.directory));

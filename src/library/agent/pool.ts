@@ -284,8 +284,8 @@ export class ClientPool implements WorkerPool {
   }
 
   /**
-   * Keeps one worker ready for each open claim. A surplus worker cannot be withdrawn if the master
-   * is already assigning it an item.
+   * Adjusts the number of ready workers to match the number of open claims. A surplus worker is
+   * withdrawn, unless the master is already assigning it an item.
    */
   private matchWorkers(): void {
     const open = [...this.claims.values()].reduce((sum, count) => sum + count, 0);

@@ -69,7 +69,7 @@ const rootObserver = (label: string, path: string): RootObserver => ({
   },
 });
 
-/** The options of a host that only proves the lock. */
+/** The options of `openQualificationHost`, for a master that runs the lock proof but no items. */
 export interface QualificationHostOptions {
   /** The coordination directory on this host. */
   readonly dir: string;

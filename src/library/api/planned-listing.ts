@@ -30,10 +30,10 @@ import { reasonsText } from '../../runner/plan/reasons.ts';
 const INDEXED_ITEMS_MIN = 20_000;
 
 /**
- * Tries to establish that all done items are up to date without loading the ledger, which would
- * take the most memory. This succeeds if an earlier search marked the stored results as intact, and
- * they have not changed since. Returns false if results may depend on files or on other jobs,
- * because each result must then be checked.
+ * Tries to establish that all done items are up to date without loading the ledger, which is the
+ * step of a listing that uses the most memory. This succeeds if an earlier search for lost results
+ * marked the stored results as intact, and they have not changed since. Returns false if results
+ * may depend on files or on other jobs, because each result must then be checked.
  */
 const isKnownUpToDate = async (
   job: JobReader,

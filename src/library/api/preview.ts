@@ -97,7 +97,7 @@ export interface RunPreview extends Preview {
   readonly earlierProblems?: readonly string[];
   /** Omitted if the output directory holds no job yet. */
   readonly job?: {
-    /** The counts once all inputs are listed. */
+    /** The job's item counts as they would be once the run had listed all its inputs. */
     readonly counts: LedgerCounts;
     /** Names of the inputs that would not run again. */
     readonly done: Names;

@@ -68,7 +68,10 @@ export class Lines {
   private readonly onMessage: (message: AgentMessage) => void;
   private readonly onEnd: (error: FlockstepError) => void;
   private readonly questions = new Map<number, Deferred<AgentMessage>>();
-  /** Callbacks by line number, for the `error` message with which the agent rejects a line. */
+  /**
+   * The callback to run if the agent rejects a request, keyed by the request's line number. The
+   * agent's `error` message identifies the request by that number.
+   */
   private readonly onRefused = new Map<number, (error: Error) => void>();
   private sent = 0;
   private lastId = 0;

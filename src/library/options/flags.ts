@@ -802,7 +802,7 @@ export const JOB_FLAGS: readonly FlagName[] = JOB_FLAG_GROUPS.flatMap(({ flags }
   (name) => name !== 'touch',
 );
 
-/** An agent runs no commands, so it takes none of these groups. */
+/** The flag groups that `agent` does not accept, because an agent runs no commands. */
 const COMMAND_ONLY_FLAGS = { ...PARAMETERS, ...PIPELINES, ...EXPLORATION };
 
 export const AGENT_FLAGS = JOB_FLAGS.filter(

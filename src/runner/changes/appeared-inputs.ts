@@ -11,7 +11,8 @@ export const appearedText = (
   { placeholder }: Pick<CommandSource, 'placeholder'>,
 ): string => {
   const [files, them] = count === 1 ? [first, 'it'] : [`${first} and ${count - 1} more`, 'them'];
-  // The suggested `--makes` value uses braces, which -I disables.
+  // The suggested `--makes` value contains placeholders in braces. Omit it if the user has set
+  // `--placeholder` (-I), because braces are then not expanded.
   const value = declaration === null || placeholder !== undefined ? [] : [declaration];
   return printable(
     escapeRawBytes(

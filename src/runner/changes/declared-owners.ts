@@ -181,9 +181,9 @@ export class DeclaredOwners {
     const state = shard?.items.get(item);
     if (state === undefined || !hasResult(state) || state.grants !== token) return null;
     const problem = await this.context.faultOfMade({ ...made, name: path });
-    // Modified output normally still belongs to its owner. On a retry, however, this item's
-    // previous attempt has already passed this check, so the modification is attributed to that
-    // attempt.
+    // Modified output normally still belongs to its owner. The exception is a retry of the item
+    // that wants the path. Its previous attempt passed this check and may then have written to the
+    // path, so assume that the file is that attempt's output rather than the owner's.
     const isRetry = attempts > 1 || interruptions + losses > 0;
     if (problem === 'missing' || (problem !== null && isRetry)) return null;
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';

@@ -13,8 +13,9 @@ import { listWithRetry, type ReadPorts } from '../../base/async/record-reader.ts
 const NAME = /^limits\.(\d+)\.([0-9a-f]+\.(?:\d+|column)\.(?:\d+|column))$/;
 const ENCODED_NO_LIMITS = '0.0.0';
 /**
- * `<ends>` encodes `--accept-exit` as a bit mask over these values, because a list could be too
- * long for a file name.
+ * The ways in which a command can end that `--accept-exit` may list: its keywords, and the exit
+ * statuses 1 to 255. The `<ends>` part of a marker's name is a bit mask over this array, because a
+ * list of the accepted values could be too long for a file name.
  */
 const ENDS = [...ACCEPTED_WORDS, ...Array.from({ length: 255 }, (_, at) => at + 1)];
 

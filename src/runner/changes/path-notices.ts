@@ -115,7 +115,7 @@ export const examinePaths = async (
 };
 
 export const changedOutputText = (names: readonly string[]): string | null => {
-  // A directory is left out if the notice already names a file in it.
+  // Omit a directory from the warning if the warning already names a file in that directory.
   const directories = new Set(names.map(parentOf));
   const shown = [...new Set(names)].filter((name) => !directories.has(name)).toSorted(compareNames);
   if (shown.length === 0) return null;

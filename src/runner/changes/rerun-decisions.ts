@@ -56,7 +56,8 @@ export interface Comparison extends PathsNow {
 }
 
 /**
- * The `doubts` marker means that some path changed while a command ran, or was too large to
+ * The names of the marker directories. `dependencies` means that some attempt has recorded
+ * dependencies. `doubts` means that some path changed while a command ran, or was too large to
  * compare.
  */
 export type DependencyMarker = 'dependencies' | 'doubts';

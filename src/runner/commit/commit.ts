@@ -485,9 +485,9 @@ export class CommitPath {
   async #getsRecord({ lease, needsRecord }: CommittableAttempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;
-    // A rerun item may have an earlier record in a result table, which needs overriding. A rerun
-    // resets the attempt count to 1 while tokens keep increasing, so its token exceeds its attempt
-    // count.
+    // An item that is being rerun may have an earlier record in a result table, which only a newer
+    // record can override. Such an item is recognized by a token that exceeds its attempt count,
+    // because a rerun resets the count to 1 while tokens keep increasing.
     const wasGrantedBefore =
       lease.token > lease.attempts && !isFaultInjected('older-table-line-kept');
     return withRetry(

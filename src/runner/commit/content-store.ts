@@ -156,8 +156,9 @@ export class ContentStore {
   }
 
   /**
-   * The error for an unreadable file. It is an E_STORE of this master rather than a report of
-   * damaged data, because the cause may be this host's user or credentials.
+   * Builds the error for an unreadable file. The cause may be this host's user or credentials
+   * rather than the file, so the error is E_STORE, a storage failure on this master, instead of a
+   * report of damaged data.
    */
   #unreadable(target: string, { text, errno }: ContentRefusal): FlockstepError {
     const path = this.#files.hostPath(target);

@@ -308,9 +308,9 @@ export class ResultStore implements ResultPort {
     if (hasContents)
       for (const file of this.#stage.unsealedOf(result))
         await this.#contents.place(file.path, outputLayout.file(file.sha256), file);
-    // Note that the stage's long output streams need not be saved when it is discarded. A failure
-    // record that references no files is the exception: it may have omitted streams that are still
-    // in the stage.
+    // Any long output streams in the stage are now in `files/`, so record that they need not be
+    // saved when the stage is discarded. The exception is a failure record that references no
+    // files: it may have omitted streams that are still only in the stage.
     if (hasContents || directory === 'results') this.#stage.notePublished(item, token);
     if (this.#tables === null) return this.#records.put(directory, result, record);
     // Remove any record file left by an earlier run that did not use `--results table`.

@@ -128,8 +128,8 @@ export class StagingArea {
   }
 
   notePublished(item: string, token: number): void {
-    // Do not create an entry here. For an attempt without a stage, `discard` is never called, so
-    // the entry would leak.
+    // Do not use `#knownOf`, which would add an entry to `#known`. For an attempt without a stage,
+    // `discard` is never called, so that entry would leak.
     const known = this.#known.get(this.#layout.attempt(item, token));
     if (known !== undefined) known.isPublished = true;
   }

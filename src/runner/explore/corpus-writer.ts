@@ -89,7 +89,10 @@ export class CorpusWriter {
   /** The digest of this run's coverage build. */
   readonly #program: string;
   readonly #queue = new SerialQueue();
-  /** Executions that end while an entry is written share the next one. */
+  /**
+   * Collects the candidates that arrive while a log entry is being written, so that they all go
+   * into the next entry.
+   */
   readonly #batcher = new Batcher<readonly LocalCandidate[]>((_, batches) =>
     this.#queue.run(() => this.#commitAll(batches.flat())),
   );

@@ -170,8 +170,9 @@ export class Explorer {
     this.#members = new Set(members);
     this.#isRoot = members[0] === this.#context.incarnation;
     this.#corpusWriter.adoption.mayDefer = !this.#isRoot && !this.#isDraining;
-    // A stale listing may omit a lost master's last entry. The root master therefore appends an
-    // entry, which forces it to read all preceding ones.
+    // A stale directory listing may omit a lost master's last log entry. The root master therefore
+    // appends an entry of its own. An append succeeds only at the end of the log, so this forces it
+    // to read all preceding entries.
     const { coverage: build } = this.#context.explore;
     await (this.#isRoot
       ? this.#corpusWriter.mark(build === null ? {} : { build })
@@ -181,7 +182,10 @@ export class Explorer {
     this.#hasEntered = true;
   }
 
-  /** Brings all kept files into this run, and measures them again if the coverage build is new. */
+  /**
+   * Adds all kept files to this run's selection, and measures their coverage again if the coverage
+   * build has changed.
+   */
   async #selectAll(): Promise<void> {
     const { epoch, explore, warn } = this.#context;
     const { isStale, number: last } = this.#corpusWriter.map;
@@ -374,9 +378,9 @@ export class Explorer {
     if (!corpusWriter.isOpen) await corpusWriter.refresh();
     const name = `${source}-${++this.#batches}`;
     const { map } = corpusWriter;
-    // Imports with known content are normally skipped. But a fuzzer may report a crash
-    // (`suspected`) for content that previously ran successfully, so such files are skipped only if
-    // they already belong to a bug.
+    // An imported file is normally skipped if the exploration has already kept its content. But a
+    // fuzzer may report a crash (`suspected`) for content that previously ran successfully. If the
+    // batch contains such a report, a file is skipped only if it already belongs to a bug.
     const hasSuspected = files.some(({ suspected }) => suspected !== undefined);
     const isKnown = (id: string): boolean =>
       source === 'import' && (hasSuspected ? map.bugOf(id) !== undefined : map.hasContent(id));

@@ -60,7 +60,10 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
   readonly members: () => ReadonlySet<string>;
   readonly owners: ShardOwners;
   readonly isAheadOfList: (item: ItemState) => boolean;
-  /** True while any claim would take items out of order. */
+  /**
+   * True while the items of an earlier selection are being selected again, and only some shards
+   * have been updated. No claims are made meanwhile, because they would take items out of order.
+   */
   readonly isPaused: () => boolean;
   readonly submit: (log: ShardLog, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
@@ -114,7 +117,10 @@ export class Claims {
     this.waits = new RetryWaits(context.clock, context.host ?? '', context.retryDelaysMs ?? []);
   }
 
-  /** Call this before each transaction is applied. */
+  /**
+   * Updates the records of host health and retries from a ledger transaction. Call this before the
+   * transaction is applied to the shard's state.
+   */
   note(transaction: Transaction, { items, shard }: ShardState): void {
     const { clock, incarnation } = this.context;
     const isCounted = transaction.incarnation === incarnation;

@@ -70,7 +70,10 @@ const remarksOn = (plan: JobPlan): string[] => {
   ];
 };
 
-/** Adds causes for outdated and lost results, and for items that `--touch` adopted. */
+/**
+ * Extends the causes that `why` reports with entries for outdated and lost results, and for items
+ * that `--touch` adopted (marked as done because their output already existed).
+ */
 export const whyWithPlan = async (
   why: Why,
   job: JobReader,

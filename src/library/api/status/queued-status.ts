@@ -44,7 +44,7 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   const counts = await queued.counts();
   if (submission.isClosed) return { counts, missing: null, failure: null };
   const end = await submission.lastEndOfStart();
-  // Two exit codes do not count as a failure to start. E_NOT_QUALIFIED means that the node failed
+  // Two error codes do not count as a failure to start. E_NOT_QUALIFIED means that the node failed
   // the lock proof, which `why` reports separately. After E_INTERRUPTED, the batch job is replaced
   // by a new one.
   const isOwn = end !== null && !['E_NOT_QUALIFIED', 'E_INTERRUPTED'].includes(end.code);

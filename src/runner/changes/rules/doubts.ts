@@ -7,8 +7,9 @@ import type { Doubts, RerunDecisions } from '../../ledger/rules/rerun-decision.t
 import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 
 /**
- * `line` is how the advice refers to the job's command line, as in "repeat the run with --rerun
- * all".
+ * Returns one warning for each kind of path that could not be checked. `line` is the phrase by
+ * which the warnings refer to the job's command line, such as "the run" in "repeat the run with
+ * --rerun all".
  */
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
   [

@@ -1,5 +1,6 @@
 /**
- * The results of checking finished items for changes. runner/plan decides what to do about them.
+ * Describes what checking the finished items has found: changed files, changed limits and lost
+ * output. The code in runner/plan decides what to do about each of these.
  */
 import type { LostAttempts } from '../../../base/ports/store.ts';
 import type { JobRevision } from '../../ledger/rules/revisions.ts';

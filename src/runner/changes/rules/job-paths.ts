@@ -53,7 +53,7 @@ export class JobPaths {
   private readonly exceptions = new Map<string, PathReason>();
   private readonly undeclared = new Set<string>();
 
-  /** The default rule represents a job with no attempts. */
+  /** If `rule` is omitted, paths are classified as for a job that has no attempts yet. */
   constructor(rule = new PathRule()) {
     this.rule = rule;
   }

@@ -192,7 +192,8 @@ export class PathRule {
     if (during === undefined)
       return differs && this.unchangedSinceWrite.has(name) ? 'doubted' : 'file';
     if (isOwn && this.placesLeftAlone.has(place)) return 'edited';
-    // The file may have been created by an attempt that was killed and left no record.
+    // Rule 4: another item's command created its corresponding file. This item's file already
+    // existed, but may have been created by an attempt that was killed and left no record.
     if (isOwn && (this.createdPlaces.has(place) || isWithinAny(this.createdMembers, place)))
       return 'created';
     if (!this.unchangedSinceWrite.has(name)) return 'edited';

@@ -50,7 +50,10 @@ const INPUTS_MAX = 100;
  */
 const FRAMELESS_INPUTS_MAX = { crash: 10_000, unreproduced: 10_000, hang: 512 };
 
-/** The group of a finding of which only the signal is known. */
+/**
+ * Returns the key for grouping a finding that has no stack trace. Only its kind and its signal, if
+ * any, are known.
+ */
 export const signalGroupOf = ({ kind, signal }: Finding): FindingGroup => ({
   kind,
   type: signal ?? kind,

@@ -117,8 +117,9 @@ export class CoverageMap {
   }
 
   /**
-   * Whether the snapshot matches this state. It is restored and recompressed first, because zlib
-   * versions may compress differently.
+   * Whether the snapshot `before` matches this state. A snapshot holds compressed data, and
+   * different zlib versions may compress the same data differently. `before` is therefore restored
+   * and captured again on this host for the comparison.
    */
   isCapturedBy(before: Before): boolean {
     const restored = new CoverageMap();

@@ -228,8 +228,8 @@ class Draft {
     const { features, bytes } = candidate;
     const isMeasured = this.#map.program !== '' && features !== null && features.length > 0;
     if (isMeasured && features.every((feature) => this.#has(feature))) {
-      // Log an executed seed even though it is redundant, because only logged files are remeasured
-      // with a later build.
+      // The seed adds no coverage. If the executor has run it, add it to the coverage log anyway,
+      // because only files in the log are remeasured with a later build.
       if (candidate.isInput === true) this.#keep(candidate, { isRedundant: true });
       return;
     }
@@ -247,7 +247,8 @@ class Draft {
     const formerKind = former === undefined ? ungrouped?.kind : this.bugs.get(former)?.kind;
     if (this.#decided.has(content)) return;
     if (formerKind === undefined) return this.take({ ...candidate, source: 'again' });
-    // This input crashed only once, so a run without a crash does not show that it is fixed.
+    // An 'unreproduced' finding crashed once, but not when it was rerun. Another run without a
+    // crash therefore does not show that it is fixed.
     if (finding === undefined && formerKind === 'unreproduced') return;
     const isUnclear = examination === 'unexamined' || (finding && examination === 'unreproduced');
     if (isUnclear === true && (former !== undefined || finding === undefined)) return;
@@ -296,13 +297,16 @@ class Draft {
     const bug = examination === 'unexamined' ? null : this.#admit(candidate, finding);
     if (bug !== null) return this.#keepFinding(candidate, finding, bug, ranked);
     if (examination === 'unexamined') this.discards.unexamined += 1;
-    // Always log a new seed, so that it is rerun with later builds. Otherwise a bug could count as
-    // fixed while a seed still crashes.
+    // Always add a new seed to the coverage log, so that it is rerun with later builds. Otherwise a
+    // bug could count as fixed while a seed still crashes.
     if (isItem || (source === 'seed' && !isKnown)) this.#keep(candidate, { ...ranked, finding });
     else this.#discard(candidate);
   }
 
-  /** Adds a finding to its bug. Returns the bug's id, or null if the finding is only counted. */
+  /**
+   * Adds a finding to its bug, and returns the bug's id. Returns null if the bug does not need this
+   * input, in which case the finding is counted but its file is not kept as an example of the bug.
+   */
   #admit(candidate: CorpusCandidate, finding: Finding): string | null {
     const { bytes } = candidate;
     const bug = this.bugs.find(groupOf(finding, candidate), bytes);
