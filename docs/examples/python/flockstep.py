@@ -836,7 +836,7 @@ def _restore(root: list[Any], mark: Json) -> None:
         holder[key] = tuple(holder[key])
     elif mark["type"] == "keys":
         if len(mark["keys"]) != len(holder[key]):
-            raise ValueError("a dict's keys do not match its marker")
+            raise ValueError("a dict has different numbers of keys and values")
         holder[key] = dict(zip(mark["keys"], holder[key].values()))
 
 
@@ -877,7 +877,7 @@ def _read_without_numpy(source: _Source, mark: Json) -> Any:
     if len(shape) == 1 and typecode:
         return _read_array(source, typecode, shape[0])
     raise FlockstepError(
-        "E_USAGE", f"received an array of {dtype} with shape {tuple(shape)}: install NumPy"
+        "E_USAGE", f"to receive an array of {dtype} with shape {tuple(shape)}, install NumPy"
     )
 
 
@@ -1612,7 +1612,9 @@ def failure_of(reason: str, error: object) -> Json:
 def base64_of(content: bytes | str) -> str:
     data = content.encode() if isinstance(content, str) else content
     if len(data) > _CONTENT_BYTES_MAX:
-        raise FlockstepError("E_USAGE", f"{len(data)} bytes exceed the limit of 1 MiB: use a file")
+        raise FlockstepError(
+            "E_USAGE", f"the content has {len(data)} bytes, but the limit is 1 MiB: use a file"
+        )
     return base64.b64encode(data).decode()
 
 
@@ -2770,8 +2772,9 @@ def encode_state(state: object, warn: Callable[[str], None]) -> Parts:
         if (parts := parts_unless_refused(state)) is None:
             raise FlockstepError("E_USAGE", text) from error
         warn(
-            f"warning: {text}, so its subclasses of dict, list and tuple become plain ones, and "
-            "shared objects become copies; define its classes and functions at the top level"
+            f"warning: {text}, so subclasses of dict, list and tuple are stored as their base "
+            "types, and shared objects become separate copies; define the state's classes and "
+            "functions at the top level of a module"
         )
         return parts
     return Parts({_PICKLE_KEY: [file.getvalue(), *pickler.arrays]})
@@ -3292,7 +3295,9 @@ def effect_class_of(procedure: Procedure, default: str) -> str:
     if isinstance(procedure, (Journal, Marked)):
         return "journal" if isinstance(procedure, Journal) else "marked"
     if default in ("journal", "marked"):
-        raise FlockstepError("E_USAGE", f"the effect {default} requires a {default.title()} object")
+        raise FlockstepError(
+            "E_USAGE", f'with effect="{default}", each procedure must be a {default.title()} object'
+        )
     return default
 
 
@@ -3332,8 +3337,8 @@ def _stored(value: object) -> Any:
     if not parts.is_json(_STORED_BYTES_MAX):
         raise FlockstepError(
             "E_USAGE",
-            "a state or an effect must be JSON of at most 1 MB: no tuples, arrays, bytes, NaN, "
-            "infinities or integers beyond 2**53",
+            "cannot store the procedure's state or effect: it must be JSON of at most 1 MB, "
+            "with no tuples, arrays, bytes, NaN, infinities or integers beyond 2**53",
         )
     return parts.json
 
