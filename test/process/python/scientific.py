@@ -142,7 +142,9 @@ class Scientific(unittest.TestCase):
 
     def test_a_large_array_is_stored_once_and_each_call_has_its_own(self) -> None:
         ran = python(ARRAYS)
-        self.assertRegex(ran.stderr, "^flockstep: .* a copy of the memory-mapped array .*output.*\n$")
+        self.assertRegex(
+            ran.stderr, "^flockstep: .* a copy of the memory-mapped array .*output.*\n$"
+        )
         sizes = [path.stat().st_size for path in pathlib.Path("flockstep-out/python").iterdir()]
         self.assertEqual(len([size for size in sizes if size > 2**16]), 4)
         rows = flockstep.Job("flockstep-out").results(unpickle=True)
