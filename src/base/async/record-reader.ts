@@ -21,11 +21,13 @@ const RETRY_MS = 20;
 
 /** The advice for a record that has been deleted and has no second copy. */
 export const PURGE_REMEDY =
-  'remove the coordination directory (.flockstep); `flockstep results` can still read the remaining ' +
-  'results, but the next run repeats every item, so first copy any output that you have edited';
+  'remove the coordination directory (.flockstep). Without it, `flockstep results` can still ' +
+  'read the remaining results, but the next run repeats every item, so first copy any output ' +
+  'that you have edited';
 
 export const anotherReleaseText = (reason: string): string =>
-  `written by another release of flockstep (${reason}); use that release here, or another directory`;
+  `written by another release of flockstep (${reason}); ` +
+  'switch to that release, or use another directory';
 
 /**
  * Appends the remedy to the reason. A record from another release is not damaged, so it gets

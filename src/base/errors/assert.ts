@@ -2,7 +2,7 @@
 import { FlockstepError } from './errors.ts';
 
 export function invariant(condition: unknown, statement: string): asserts condition {
-  if (!condition) throw new FlockstepError('E_INVARIANT', `invariant does not hold: ${statement}`);
+  if (!condition) throw new FlockstepError('E_INVARIANT', `assertion failed: ${statement}`);
 }
 
 class ProtocolInvariantError extends Error {
@@ -14,7 +14,7 @@ class ProtocolInvariantError extends Error {
  * FlockstepError, because callers catch those as ordinary I/O failures and would hide the bug.
  */
 export function check(condition: unknown, statement: string): asserts condition {
-  if (!condition) throw new ProtocolInvariantError(`invariant does not hold: ${statement}`);
+  if (!condition) throw new ProtocolInvariantError(`assertion failed: ${statement}`);
 }
 
 /** For exhaustive switches: a new variant without a branch is a compile error. */

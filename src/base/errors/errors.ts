@@ -33,8 +33,8 @@ export const ERRORS = {
     exitCode: 2,
     cause: 'The command cannot be started on this host.',
     remedy:
-      'Check that the program exists and is executable on every host. If the command is too ' +
-      'long, put long lists in a file.',
+      'Check that the program exists and is executable on every host. If the command line is ' +
+      'too long, pass the arguments in a file instead.',
   },
   E_LIMIT: {
     exitCode: 78,
@@ -66,7 +66,7 @@ export const ERRORS = {
   E_BUDGET: {
     exitCode: 68,
     cause: 'An input, a message or a record exceeds a size limit.',
-    remedy: 'Reduce the size, or raise the limit if it is configurable.',
+    remedy: 'Use less data, or see docs/reference/limits.md for limits that you can raise.',
   },
   E_DIRECTORY: {
     exitCode: 69,
@@ -76,7 +76,7 @@ export const ERRORS = {
   E_IN_USE: {
     exitCode: 69,
     cause: 'Another run is using this directory, or another master has the same --rank.',
-    remedy: 'Wait for the other run to finish, stop it, or use another directory.',
+    remedy: 'Wait for the other run to finish or stop it, or use another directory.',
   },
   E_RENDEZVOUS: {
     exitCode: 69,
@@ -85,24 +85,27 @@ export const ERRORS = {
   },
   E_RECORD: {
     exitCode: 69,
-    cause: 'A stored record is damaged, or was written by another release of flockstep.',
-    remedy: 'Follow the advice in the message. Never edit the file in place.',
+    cause:
+      'A stored record is damaged, or was written by another release of flockstep. The error ' +
+      'message usually says how to recover.',
+    remedy: "Do not edit flockstep's files by hand.",
   },
   E_STORE: {
     exitCode: 69,
     cause: 'A file operation failed.',
     remedy:
-      'Fix the cause (permission, mount, server), then run the same command again. Other masters continue meanwhile.',
+      'Check the permissions, the mount and the file server, then run the same command again. ' +
+      'Any other masters keep running.',
   },
   E_NO_SPACE: {
     exitCode: 75,
     cause: 'The disk is full, or a quota or file size limit was reached. No item is lost.',
-    remedy: 'Free space or inodes, then run the same command again to resume.',
+    remedy: 'Free up disk space or inodes, then run the same command again to resume.',
   },
   E_LOCK: {
     exitCode: 70,
     cause: 'A lock call failed or did not return.',
-    remedy: 'Check the mount with `flockstep doctor DIR`, then run again.',
+    remedy: 'Check the mount with `flockstep doctor DIR`, then try again.',
   },
   E_CONTROL: {
     exitCode: 70,
@@ -174,7 +177,9 @@ export const ERRORS = {
   E_EARLIER_FAILED: {
     exitCode: 1,
     cause: 'Items failed in an earlier step (--from), so they are missing from this step.',
-    remedy: 'Complete that step, then run the later steps again.',
+    remedy:
+      'Fix the failures and rerun the earlier step with --retry-failed, then run the later ' +
+      'steps again.',
   },
   E_EARLIER_UNFINISHED: {
     exitCode: 75,
@@ -195,7 +200,9 @@ export const ERRORS = {
   E_LEASE: {
     exitCode: 75,
     cause: 'This program lost its lease on the item, for example because --timeout expired.',
-    remedy: 'The item is reassigned to another program. Raise --timeout if items need more time.',
+    remedy:
+      'If the item is unfinished, it will be reassigned. Raise --timeout if items need more ' +
+      'time.',
   },
   E_RANKS: {
     exitCode: 1,
@@ -208,14 +215,14 @@ export const ERRORS = {
     cause:
       '`leases release` could not release an item: no master holds it, or its result is already recorded.',
     remedy:
-      'Check `flockstep leases list` again. A result that is already recorded will ' +
-      'appear in the output directory automatically.',
+      'Run `flockstep leases list` to see the current leases. A result that is already ' +
+      'recorded will appear in the output directory automatically.',
   },
   E_UNANSWERED: {
     exitCode: 75,
     cause:
       'The job is not ready to accept a request such as `add` or `cancel`. The request was not stored.',
-    remedy: 'See `flockstep why`, then try again.',
+    remedy: 'Run `flockstep why` to check the state of the job, then try again.',
   },
   E_OUTCOME_UNKNOWN: {
     exitCode: 76,
@@ -233,7 +240,7 @@ export const ERRORS = {
   E_SHUTDOWN: {
     exitCode: 71,
     cause: 'A worker or master did not exit in time (--shutdown-grace).',
-    remedy: 'Published results are kept. Run the same command again if items are left.',
+    remedy: 'Stored results are safe. If any items are unfinished, run the same command again.',
   },
   E_PLATFORM: {
     exitCode: 69,
@@ -251,7 +258,8 @@ export const ERRORS = {
   E_INVARIANT: {
     exitCode: 70,
     cause: 'A bug in flockstep: one of its internal checks failed.',
-    remedy: 'Keep the job directory and report the bug with this message.',
+    remedy:
+      "This is a bug in flockstep. Keep the job's files, and report the bug with this message.",
   },
 } as const satisfies Record<string, ErrorEntry>;
 

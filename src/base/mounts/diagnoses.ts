@@ -62,7 +62,8 @@ const MOUNT_DIAGNOSES = {
   'nfs-names-cached': entry(
     'note',
     'This NFS client caches failed file lookups for up to a minute (acdirmax).',
-    "No effect on flockstep; commands that wait for each other's files need lookupcache=positive.",
+    "No effect on flockstep; if your commands wait for each other's files, mount with " +
+      'lookupcache=positive.',
   ),
   'nfs-noac': entry(
     'note',
@@ -106,7 +107,8 @@ const MOUNT_DIAGNOSES = {
     'remark',
     'On GPFS (Storage Scale), flock is reportedly local to each node, while fcntl locks span the ' +
       'cluster.',
-    'Jobs switch to fcntl by default; test it with `flockstep qualify --lock fcntl` on two nodes.',
+    'Jobs use fcntl locks here by default; to test them, run `flockstep qualify --lock fcntl` ' +
+      'on two nodes.',
   ),
   'beegfs-locks': entry(
     'remark',
@@ -144,16 +146,16 @@ const MOUNT_DIAGNOSES = {
   overlay: entry(
     'unfit',
     'An overlay file system is local to one host: writes go to its upper directory.',
-    'Use a directory of the shared file system itself; in a container, bind it in as a volume.',
+    'Use a directory on the shared file system itself; in a container, mount it as a volume.',
   ),
   'memory-file-system': entry(
     'unfit',
-    'This file system is in the memory of this host: no other host sees it.',
+    "This file system is in this host's memory, so other hosts cannot see it.",
     'Use a directory on a shared file system, unless all masters run on this host.',
   ),
   'local-file-system': entry(
     'unfit',
-    'This file system is on a disk of this host: no other host mounts it.',
+    'This file system is on a local disk, so other hosts cannot see it.',
     'Use a directory on a shared file system, unless all masters run on this host.',
   ),
   'wsl-drive': entry(
@@ -170,7 +172,7 @@ const MOUNT_DIAGNOSES = {
   ),
   'vm-shared-folder': entry(
     'unfit',
-    'A shared folder of a virtual machine does not pass locks on to the other machines.',
+    "Locks in a virtual machine's shared folder are not visible to other machines.",
     'Mount the shared file system inside the virtual machine.',
   ),
   'fuse-locks': entry(
@@ -225,12 +227,13 @@ const PROBE_DIAGNOSES = {
   'owner-mapped': entry(
     'unusable',
     'New files here do not belong to the user who creates them.',
-    'Mount as your own user (SMB: set uid= and gid=; NFS: disable all_squash and match the server’s user IDs).',
+    'Mount the file system as your own user (SMB: set uid= and gid=; NFS: disable all_squash ' +
+      'and match the server’s user IDs).',
   ),
   'modes-ignored': entry(
     'note',
     'This file system ignores the permissions requested for new files.',
-    'No effect on flockstep; any user who can mount the share can read its files.',
+    "No effect on flockstep, but anyone who can mount the share can read the job's files.",
   ),
   'operation-refused': entry(
     'unusable',
@@ -245,12 +248,13 @@ const PROBE_DIAGNOSES = {
   'no-space': entry(
     'unusable',
     'The file system is full, or a quota is exhausted.',
-    'Free space or inodes, or have the quota raised.',
+    'Free up disk space or inodes, or have the quota raised.',
   ),
   'space-low': entry(
     'remark',
     'Little space is left on this file system.',
-    'Free up space before starting a long job; a full disk stops the job until you resume it.',
+    'Free up space before starting a long job; if the disk fills up, the job stops and must be ' +
+      'resumed.',
   ),
   'inodes-low': entry(
     'remark',
@@ -265,13 +269,14 @@ const PROBE_DIAGNOSES = {
   'lock-hangs': entry(
     'unusable',
     'A lock call does not return: the lock service is not responding.',
-    'NFSv3: start rpc.statd and rpcbind on client and server and let lockd through the ' +
-      'firewall; FUSE: restart its daemon.',
+    'For NFSv3, start rpc.statd and rpcbind on client and server, and let lockd through the ' +
+      'firewall; for FUSE, restart the daemon.',
   ),
   'lock-no-service': entry(
     'unusable',
     'No locks are available (ENOLCK): the lock service is missing, or its table is full.',
-    'NFSv3: start rpc.statd and rpcbind on client and server; nolock would only hide the problem.',
+    'For NFSv3, start rpc.statd and rpcbind on client and server; mounting with nolock only ' +
+      'hides the problem.',
   ),
   'lock-unsupported': entry(
     'unusable',
@@ -300,12 +305,14 @@ const PROBE_DIAGNOSES = {
   ),
   'lock-not-kept': entry(
     'unfit',
-    'A process failed to lock a file a second time, and then lost its original lock or could not write to the file.',
+    'After a second lock request on a file failed, the holder lost its lock or could not write ' +
+      'to the file.',
     'Remount; if the problem persists, use another file system, because this one drops locks that are in use.',
   ),
   'lock-asked-once': entry(
     'note',
-    'A process that holds a lock cannot lock the same file again, but can still write to it (typical of SMB).',
+    'A process that holds a lock cannot lock the same file again, but can still write to the ' +
+      'file (typical of SMB).',
     'No effect on flockstep, which requests each lock once.',
   ),
   'lock-kept-here': entry(
@@ -317,7 +324,7 @@ const PROBE_DIAGNOSES = {
   'lock-read-only': entry(
     'note',
     'On this mount, a file must be open for writing to be locked (typical of NFSv4 and SMB).',
-    'No effect on flockstep; flock(1) in scripts needs a writable file.',
+    'No effect on flockstep, but scripts that use flock(1) must open the file for writing.',
   ),
   'lock-unproven': entry(
     'note',
@@ -332,12 +339,13 @@ const PROBE_DIAGNOSES = {
   'link-count': entry(
     'note',
     'This file system reports incorrect hard link counts.',
-    'No effect on flockstep; tools that rely on hard link counts for locking do not work here.',
+    'No effect on flockstep, but tools that rely on hard link counts for locking do not work ' +
+      'here.',
   ),
   'times-coarse': entry(
     'note',
     'File times have a resolution of a second or worse.',
-    'No effect on flockstep; make and rsync may miss changes.',
+    'No effect on flockstep, but `make` and `rsync` may miss changes.',
   ),
   'clock-skew': entry(
     'note',
@@ -347,12 +355,14 @@ const PROBE_DIAGNOSES = {
   'watch-unavailable': entry(
     'note',
     'File change notifications are unavailable here; masters poll instead.',
-    'If this host has reached a limit, raise fs.inotify.max_user_watches and max_user_instances.',
+    'If this host has reached its inotify limits, raise fs.inotify.max_user_watches and ' +
+      'max_user_instances.',
   ),
   'rename-over-open': entry(
     'note',
     'An open file cannot be replaced by a rename (SMB).',
-    'No effect on flockstep; your commands may fail with EACCES if they rename over an open file.',
+    'No effect on flockstep, but your commands may fail with EACCES if they rename over an ' +
+      'open file.',
   ),
   'listing-late': entry(
     'remark',

@@ -89,7 +89,7 @@ const lustre: Reader = ({ options }) => {
   const isGlobal = mountOptionOf(options, 'flock') !== null;
   return [
     ...when(isLocal, 'lustre-localflock', 'localflock'),
-    ...when(!isLocal && !isGlobal, 'lustre-no-flock', 'no flock among the options'),
+    ...when(!isLocal && !isGlobal, 'lustre-no-flock', 'the flock option is not set'),
   ];
 };
 
