@@ -177,9 +177,7 @@ export const ERRORS = {
   E_EARLIER_FAILED: {
     exitCode: 1,
     cause: 'Items failed in an earlier step (--from), so they are missing from this step.',
-    remedy:
-      'Fix the failures and rerun the earlier step with --retry-failed, then run the later ' +
-      'steps again.',
+    remedy: 'Fix and rerun the earlier step, then run the later steps again.',
   },
   E_EARLIER_UNFINISHED: {
     exitCode: 75,
