@@ -31,7 +31,7 @@ import { parseJson } from '../../../base/strings/json.ts';
 export const describeJournalGeneration = (life: CallLife, context: InspectContext): Description => {
   const named = /^([1-9][0-9]{0,9})\.json$/.exec(context.name)?.[1];
   return {
-    headline: `generation ${life.life} of this journal`,
+    headline: `a process opened the log of remote calls, starting generation ${life.life}`,
     facts: [fact('begun by', life.incarnation)],
     findings:
       named === undefined || Number(named) === life.life
@@ -48,7 +48,8 @@ const sessionFact = ({ record, slots }: SessionEntry): Fact => {
   const states = used.length === 0 ? 'none used' : tally(used.map(({ state }) => state));
   return fact(
     'session',
-    `${record.session} of ${record.requester}: ${plural(slots.length, 'slot')} (${states}), ` +
+    `${record.session}, opened by ${record.requester}: ` +
+      `${plural(slots.length, 'slot')} (${states}), ` +
       `${plural(cachedBytes, 'byte')} of cached replies${record.dead ? ', closed to new calls' : ''}`,
   );
 };
@@ -58,20 +59,20 @@ const tableFacts = (table: CallTable): OptionalFact[] => {
   return [
     fact(
       'made so far',
-      `${plural(table.clientsMade, 'client')}, ${plural(table.sessionsMade, 'session')}`,
+      `${plural(table.clientsMade, 'caller')}, ${plural(table.sessionsMade, 'session')}`,
     ),
     ...[...table.clients.values()]
       .slice(0, SESSIONS_SHOWN)
       .map(({ clientId, owner, principal, confirmed }) =>
         fact(
           'client',
-          `${clientId}: ${owner}, principal ${principal.id}${confirmed ? '' : ', not confirmed'}`,
+          `${clientId}: ${owner}, calling as ${principal.id}${confirmed ? '' : ', not confirmed'}`,
         ),
       ),
     ...sessions.slice(0, SESSIONS_SHOWN).map(sessionFact),
     moreFact(sessions.length, SESSIONS_SHOWN, 'sessions'),
     table.states.size > 0 && fact('state of', [...table.states.keys()].join(', ')),
-    table.pending.size > 0 && fact('to be applied', plural(table.pending.size, 'effect')),
+    table.pending.size > 0 && fact('to be applied', plural(table.pending.size, 'state change')),
   ];
 };
 
@@ -86,7 +87,7 @@ const recoveryFindings = (recovery: JournalRecovery): string[] => {
       : [`sessions lost because of damaged lines: ${lostSessions.join(', ')}`]),
     ...(lostClients.length === 0
       ? []
-      : [`clients lost because of damaged lines: ${lostClients.join(', ')}`]),
+      : [`callers lost because of damaged lines: ${lostClients.join(', ')}`]),
   ];
 };
 
@@ -95,7 +96,7 @@ const keepState = (_procedure: string, state: unknown): unknown => state ?? null
 
 const linesFacts = (lines: readonly string[], isCut: boolean): OptionalFact[] => [
   fact('lines', `${isCut ? lines.length - 1 : lines.length}`),
-  isCut && fact('last line', 'incomplete: it was not committed'),
+  isCut && fact('last line', 'incomplete, so it is ignored'),
 ];
 
 export const describeJournal = (bytes: Uint8Array): Description => {
@@ -108,7 +109,7 @@ export const describeJournal = (bytes: Uint8Array): Description => {
   return {
     headline:
       `incoming calls, up to commit ${position.number}: ` +
-      `${plural(table.clients.size, 'client')}, ${plural(table.sessions.size, 'session')}`,
+      `${plural(table.clients.size, 'caller')}, ${plural(table.sessions.size, 'session')}`,
     facts: [...facts, ...tableFacts(table)],
     findings,
   };
@@ -124,7 +125,7 @@ export const describeOutbox = (bytes: Uint8Array, context: InspectContext): Desc
   const recovered = recoverOutbox({ epoch, endpoint, peer }, lines, isCut);
   if (recovered.kind === 'fresh')
     return {
-      headline: `${whose}: nothing to resume`,
+      headline: `${whose}: none to resume after a restart`,
       facts,
       findings:
         recovered.reason === ''

@@ -57,10 +57,10 @@ const headerOf = (call: Call): StepSequence | null => {
  */
 const STEP_DESCRIPTIONS: Readonly<Record<string, string>> = {
   sequence: 'header: session, slot and sequence number',
-  'exchange-id': 'registers a client',
+  'exchange-id': 'registers a caller',
   'create-session': 'creates a session',
   'destroy-session': 'destroys a session',
-  'destroy-client': 'removes a client',
+  'destroy-client': 'removes a caller',
 };
 
 const stepFact = (step: CallStep, index: number): Fact => {
@@ -88,7 +88,8 @@ const workFindings = (call: Call): string[] => {
   return workDigestOf(call, named.principal) === call.workDigest
     ? []
     : [
-        'the checksum (work digest) does not match the contents of the call, so it would be rejected (GARBAGE_ARGS)',
+        'the call checksum does not match the contents of the call, ' +
+          'so it would be rejected (GARBAGE_ARGS)',
       ];
 };
 
@@ -116,16 +117,15 @@ const requestText = (call: Call): string => {
 
 const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact => {
   const isOurs = program === PROGRAM && version === PROGRAM_VERSION;
-  const what = procedure === PROCEDURE_STEPS ? 'steps' : procedure === PROCEDURE_NULL ? 'null' : '';
+  const what =
+    procedure === PROCEDURE_STEPS ? 'run steps' : procedure === PROCEDURE_NULL ? 'ping' : '';
   return fact(
     'program',
-    `${isOurs ? 'flockstep calls' : `0x${program.toString(16)}, unknown`}, version ${version}, ` +
-      `procedure ${procedure}${what === '' ? '' : ` (${what})`}, rpc version ${rpcVersion}`,
+    `${isOurs ? 'flockstep remote calls' : `unknown program 0x${program.toString(16)}`}, ` +
+      `version ${version}, ` +
+      `procedure ${procedure}${what === '' ? '' : ` (${what})`}, RPC version ${rpcVersion}`,
   );
 };
-
-const addressText = (address: SlotAddress): string =>
-  `${address.session}, slot ${address.slot}, sequence ${address.sequence}`;
 
 const shortAddress = ({ session, slot, sequence }: SlotAddress): string =>
   `slot ${slot}, sequence ${sequence} of session ${short(session)}`;
@@ -138,12 +138,12 @@ export const describeCall = (call: Call, context: InspectContext): Description =
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
     facts: [
       fact('job', call.epoch),
-      header && fact('session', addressText(header)),
+      header && fact('session', header.session),
       header &&
         fact(
           'slots in use',
-          `highest: ${header.highest} (the caller has seen limit revision ${header.acknowledgedGeneration}); ` +
-            `the reply is ${header.cacheThis ? 'cached for retries' : 'not cached'}`,
+          `up to slot ${header.highest} (slot limit version ${header.acknowledgedGeneration}); ` +
+            `the reply will ${header.cacheThis ? 'be cached for retries' : 'not be cached'}`,
         ),
       fact('xid', String(call.xid)),
       programFact(call),
@@ -201,14 +201,14 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     headline: `${reply.from} to ${reply.to}, ${describeOutcome(reply)}${where}`,
     facts: [
       fact('job', reply.epoch),
-      header &&
-        fact('session', `${addressText(header)}${header.dead ? '; closed to new calls' : ''}`),
+      header && fact('session', `${header.session}${header.dead ? '; closed to new calls' : ''}`),
       header && fact('header', statusName(header.status)),
       header &&
         fact(
           'slots',
-          `highest allowed: ${header.highest}; highest preferred: ${header.target} ` +
-            `(limit revision ${header.resizeGeneration})`,
+          `the caller may use up to slot ${header.highest}, ` +
+            `preferably up to slot ${header.target} ` +
+            `(slot limit version ${header.resizeGeneration})`,
         ),
       fact('xid', String(reply.xid)),
       fact('life', `generation ${reply.life} of the replying process's journal`),
@@ -281,9 +281,11 @@ export const announcementFacts = (
   const mail = entries.filter((each) => each !== bulletin && announcedPairs(each) === null);
   const announced = mail.flatMap((each) => announcedBy(each, frame));
   return [
-    ...pairs.slice(0, ENTRIES_SHOWN).map(([from, to]) => fact('names', `rank ${from} calls ${to}`)),
+    ...pairs
+      .slice(0, ENTRIES_SHOWN)
+      .map(([from, to]) => fact('names', `rank ${from} is calling rank ${to}`)),
     moreFact(pairs.length, ENTRIES_SHOWN, 'callers'),
     ...announced.slice(0, ENTRIES_SHOWN).map((each) => announcementFact(each, context)),
-    moreFact(announced.length, ENTRIES_SHOWN, 'announcements'),
+    moreFact(announced.length, ENTRIES_SHOWN, 'messages'),
   ];
 };

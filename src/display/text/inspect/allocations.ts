@@ -15,14 +15,16 @@ import { sealedRecordRow, type InspectorRow } from './rows.ts';
 
 export const ALLOCATION_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('submission', SUBMISSION, RECORD_BYTES_MAX, (submission) => ({
-    headline: `number ${submission.number}: ${submission.system} batch jobs named ${submission.name}`,
+    headline:
+      `the job was submitted to ${submission.system} as "${submission.name}" ` +
+      `(submission ${submission.number})`,
     facts: [
       fact('options', shellWords(submission.options)),
-      fact('replacements', `at most ${submission.replacementsMax} per node`),
+      fact('replacements', `up to ${plural(submission.replacementsMax, 'batch job')} per node`),
     ],
   })),
   sealedRecordRow('end of an allocation', ALLOCATION_END, RECORD_BYTES_MAX, (end) => ({
-    headline: `exit status ${end.exitCode}${end.code === '' ? '' : `, ${end.code}`}`,
+    headline: `ended with exit status ${end.exitCode}${end.code === '' ? '' : ` [${end.code}]`}`,
     facts: [fact('cause', end.text), end.batchJob !== '' && fact('batch job', end.batchJob)],
   })),
   sealedRecordRow(
@@ -30,18 +32,29 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
     TICKET,
     RECORD_BYTES_MAX,
     ({ number, slot, replaces }) => ({
-      headline: `batch job request ${number} (first request for this node: ${slot})`,
-      facts: replaces === 0 ? [] : [fact('replaces', `request ${replaces}`)],
+      headline: `allows flockstep to submit one batch job (record ${number} of this submission)`,
+      facts:
+        replaces === 0
+          ? []
+          : [
+              fact(
+                'replaces',
+                `the batch job in record ${replaces}` +
+                  (slot === replaces
+                    ? ''
+                    : `, itself a replacement (the original is in record ${slot})`),
+              ),
+            ],
     }),
   ),
   sealedRecordRow('nodes wanted', WANTED, RECORD_BYTES_MAX, ({ nodes, options }) => ({
-    headline: plural(nodes, 'node'),
+    headline: `a later \`flockstep submit\` asked for ${plural(nodes, 'node')}`,
     facts: [fact('options', shellWords(options))],
   })),
   sealedRecordRow('step of a pipeline', PIPELINE_STEP, RECORD_BYTES_MAX, (record) => {
     const { from, with: shared = [], end } = record;
     return {
-      headline: `reads the results of ${plural(from.length, 'job')}`,
+      headline: `this job reads the results of ${plural(from.length, 'earlier job')}`,
       facts: [
         ...from.map(({ name }) => fact('from', name)),
         ...shared.map(({ name, given }) =>
@@ -52,7 +65,7 @@ export const ALLOCATION_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('queue', QUEUE, RECORD_BYTES_MAX, ({ jobs }) => ({
-    headline: plural(jobs.length, 'batch job'),
+    headline: `the scheduler last listed ${plural(jobs.length, 'batch job')} for this submission`,
     facts: jobs.length === 0 ? [] : [fact('states', tally(jobs.map(({ state }) => state)))],
   })),
 ];

@@ -175,8 +175,8 @@ const unknownText = (schema: string): string => {
   if (stem === undefined) return `is from another program: its schema is ${JSON.stringify(schema)}`;
   const known = [...ROWS.keys()].find((other) => STEM.exec(other)?.[1] === stem);
   return known === undefined
-    ? `is not a record that can be inspected: its schema is ${schema}`
-    : `unknown version: its schema is ${schema}, but this release reads ${known}`;
+    ? `cannot be inspected: this release has no description for its schema, ${schema}`
+    : `unsupported format version: its schema is ${schema}, but this release reads ${known}`;
 };
 
 const described = (
@@ -197,16 +197,15 @@ const described = (
 const inspectSchemaless = (bytes: Uint8Array, context: InspectContext): Inspection => {
   const bare = describeSchemaless(bytes, context);
   if (bare !== null) return described(bytes, { record: '', kind: bare.kind }, bare.description);
-  if (bytes.length === 0)
-    return rejected(bytes, { exitCode: 1 }, 'empty: nothing was ever written');
+  if (bytes.length === 0) return rejected(bytes, { exitCode: 1 }, 'is empty');
   if (bytes.length >= 2 * REGISTER_PAGE_BYTES && bytes.every(isPadding)) {
     const row = ROWS.get(FRAME.schema) as InspectorRow;
     return inspectRecord(bytes, FRAME.schema, row, { name: '', clusterKey: null });
   }
   const text = decodeFileText(bytes);
   if (parseJson(text) === undefined)
-    return rejected(bytes, { exitCode: 69 }, 'is not a record: not JSON');
-  return rejected(bytes, { exitCode: 69 }, 'is not a record: it has no schema');
+    return rejected(bytes, { exitCode: 69 }, 'is not a flockstep record: it is not valid JSON');
+  return rejected(bytes, { exitCode: 69 }, 'is not a flockstep record: it has no "schema" key');
 };
 
 const inspectRecord = (
@@ -225,7 +224,7 @@ const inspectRecord = (
     );
   const description = row.describe(bytes, context);
   if (typeof description === 'string')
-    return rejected(bytes, about, `${labelOf(kind)}, damaged: ${description}`);
+    return rejected(bytes, about, `damaged ${labelOf(kind)}: ${description}`);
   return described(bytes, { record, kind }, description);
 };
 
@@ -245,7 +244,7 @@ export const inspectSize = (size: number, beginning: Uint8Array): Inspection | n
   if (size <= bytesMax) return null;
   const text = `too large (${size} bytes; the limit is ${bytesMax})`;
   return row === undefined
-    ? rejected(file, { exitCode: 69 }, `is not a record: ${text}`)
+    ? rejected(file, { exitCode: 69 }, `is not a flockstep record: ${text}`)
     : rejected(file, { exitCode: 1, record, kind }, `${labelOf(kind)}: ${text}`);
 };
 
@@ -259,39 +258,133 @@ export const inspect = (bytes: Uint8Array, context: InspectContext): Inspection 
 };
 
 /**
- * Maps the names of file kinds and of facts (the fields of a description) to clearer labels for the
- * text output. `--json` prints the names themselves, which must not change, for compatibility.
+ * These tables map the names of file kinds and of facts (the fields of a description) to clearer
+ * labels for the text output. `--json` prints the names themselves, which must not change.
  */
-const LABELS: ReadonlyMap<string, string> = new Map([
-  ['begun by', 'started by'],
-  ['carrier', 'writing'],
-  ['its word', 'barrier'],
-  ['life', 'journal'],
-  ['life of a journal', 'journal generation'],
-  ['made so far', 'created'],
-  ['mark', 'directory marker'],
-  ['rings', 'notifies'],
-  ['endings of a ledger segment', 'attempt outcomes of a ledger segment'],
-  ['free lock of a proof', 'uncontended lock file for the lock proof'],
-  ['payloads of an exchange', 'messages exchanged between masters'],
-  ['register of a proof', 'lock proof status file'],
-  ['register', 'heartbeat file'],
+const KIND_LABELS: ReadonlyMap<string, string> = new Map([
+  ['abort record', 'failure record'],
+  ['addition to a job', 'item list'],
+  ['cluster lock', 'lock proof file'],
   ['delays of a proof', 'lock proof timings'],
-  ['request of a user', 'user request'],
+  ['end of an allocation', 'allocation outcome'],
+  ['endings of a ledger segment', 'ledger archive'],
+  ['entry of the coverage log', 'coverage log'],
+  ['evidence', 'lock proof result'],
+  ['free lock of a proof', 'spare lock file for the lock proof'],
+  ['last list', 'input list summary'],
+  ['life of a journal', 'call journal marker'],
+  ['journal', 'call journal'],
+  ['listing', 'results cache'],
+  ['lock of a shard', 'lock file of a ledger shard'],
+  ['log', 'command log'],
+  ['mark', 'directory marker'],
+  ['nodes wanted', 'node count change'],
+  ['nonce', 'lock proof test data'],
+  ['notes', 'event log'],
+  ['order of the inputs', 'input order'],
+  ['outbox', 'call outbox'],
+  ['overview', 'job progress summary'],
+  ['payloads of an exchange', 'barrier data'],
+  ['queue', 'cached queue status'],
+  ['ranks of an MPI program', 'MPI program status'],
+  ['register', 'heartbeat file'],
+  ['register of a proof', 'lock proof status'],
+  ['renewal manifest', 'lock proof settings'],
+  ['request of a user', 'request log'],
+  ['retired results', 'summary of a retired job'],
+  ['roster record', 'master registration'],
+  ['round of a job', 'command record'],
+  ['snapshot', 'ledger snapshot'],
+  ['sources of a job', 'input sources'],
+  ['state of a member', 'group member status'],
+  ['state of iterate', '`iterate` checkpoint'],
+  ['step of a pipeline', 'pipeline step'],
+  ['submission', 'submit record'],
   ['ticket of a batch job', 'batch job record'],
+  ['transaction', 'ledger update'],
+  ['view', 'member list'],
 ]);
 
-const labelOf = (name: string): string => LABELS.get(name) ?? name;
+/** A key of the form `kind/name` applies to one kind of file, and takes precedence. */
+const FACT_LABELS: ReadonlyMap<string, string> = new Map([
+  ['an item is', 'items identified by'],
+  ['begun by', 'started by master'],
+  ['campaign', 'totals so far'],
+  ['carrier', 'updated by'],
+  ['client', 'caller'],
+  ['columns', 'table columns'],
+  ['counted', 'tested'],
+  ['decision', 'barrier outcome'],
+  ['end', 'end-of-run check'],
+  ['exchange', 'current proof'],
+  ['failed', 'problem'],
+  ['fingerprint', 'checksum'],
+  ['from', 'earlier job'],
+  ['header', 'session status'],
+  ['heartbeat', 'heartbeat count'],
+  ['incarnation', 'master ID'],
+  ['its word', 'barrier'],
+  ['job', 'job ID'],
+  ['last', 'last event'],
+  ['life', 'journal'],
+  ['line', 'command'],
+  ['line 0', 'first copy'],
+  ['line 1', 'second copy'],
+  ['list', 'list checksum'],
+  ['lock', 'lock type'],
+  ['made so far', 'created so far'],
+  ['makes', '--makes'],
+  ['master', 'master ID'],
+  ['more', 'not shown'],
+  ['names', 'caller'],
+  ['nonce', 'random value'],
+  ['options', 'scheduler options'],
+  ['paused afterwards', 'leaves job paused'],
+  ['principal', 'caller identity'],
+  ['process', 'process ID'],
+  ['program', 'protocol'],
+  ['records', 'entries by type'],
+  ['register', 'heartbeat file'],
+  ['rings', 'message to'],
+  ['root', 'directory'],
+  ['segment', 'ledger segment'],
+  ['size', 'file size'],
+  ['state of', 'stateful procedures'],
+  ['stop', 'asked to stop'],
+  ['token', 'lease token'],
+  ['transcript', 'transcript checksum'],
+  ['unfinished', 'problem'],
+  ['verdict', 'last outcome'],
+  ['verifier', 'signature'],
+  ['vote', 'end-of-run answer'],
+  ['waits in', 'pending operations'],
+  ['with', '--with'],
+  ['work digest', 'call checksum'],
+  ['written by', 'written by master'],
+  ['xid', 'call ID'],
+  ['abort record/more', 'for help, run'],
+  ['job/options', 'options checksum'],
+  ['log/more', 'to read it, run'],
+  ['register of a proof/its word', 'progress'],
+  ['roster record/options', 'options checksum'],
+  ['transaction/previous', 'previous update'],
+  ['view/previous', 'previous view'],
+]);
+
+const labelOf = (kind: string): string => KIND_LABELS.get(kind) ?? kind;
+
+const factLabelOf = (kind: string, name: string): string =>
+  FACT_LABELS.get(`${kind}/${name}`) ?? FACT_LABELS.get(name) ?? name;
 
 /** The headline, the aligned facts and the findings. Ends with a newline. */
 export const formatInspection = (path: string, inspection: Inspection): string => {
   const { kind, headline, facts, findings, verdict: intact = 'the record is valid' } = inspection;
-  const width = Math.max(6, ...facts.map(({ name }) => labelOf(name).length)) + 2;
+  const width = Math.max(6, ...facts.map(({ name }) => factLabelOf(kind, name).length)) + 2;
   const verdict =
     findings.length === 0 ? [`  ${intact}`] : findings.map((finding) => `  INVALID: ${finding}`);
   return [
     `${printable(path)}: ${labelOf(kind)}: ${headline}`,
-    ...facts.map(({ name, text }) => `  ${labelOf(name).padEnd(width)}${text}`),
+    ...facts.map(({ name, text }) => `  ${factLabelOf(kind, name).padEnd(width)}${text}`),
     ...verdict,
     '',
   ].join('\n');

@@ -32,16 +32,22 @@ export const describeMarker = (bytes: Uint8Array): Description | string => {
   const text = decodeFileText(bytes);
   const mark = parseJson(text);
   return isDirectory(mark) && text === `${JSON.stringify(mark)}\n`
-    ? { headline: 'identifies a flockstep directory' }
+    ? { headline: 'shows that this directory belongs to flockstep' }
     : 'unexpected content';
 };
+
+const PROGRAM_STATES = {
+  computes: 'computing',
+  waits: 'waiting',
+  stopped: 'suspended by a signal',
+} as const;
 
 export const describeMemberState = (bytes: Uint8Array): Description | string => {
   const state = parseJson(decodeFileText(bytes));
   if (!isMemberState(state)) return 'it does not match its schema';
   const waits = state.waits.map(({ type, name }) => name ?? type).join(', ');
   return {
-    headline: `state of a member's program: ${state.program}`,
+    headline: `the program of rank ${state.rank} is ${PROGRAM_STATES[state.program]}`,
     facts: [waits !== '' && fact('waits in', waits)],
   };
 };
@@ -50,7 +56,9 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
   const ranks = parseJson(decodeFileText(bytes));
   if (!isMpiRanks(ranks)) return 'it does not match its schema';
   return {
-    headline: `status reported by one of ${plural(ranks.masters, 'master')}`,
+    headline:
+      `what the ranks of one master are doing ` +
+      `(the run has ${plural(ranks.masters, 'master')})`,
     facts: ranks.lines.map((line, index) =>
       fact(ranks.hasFailed && index === 0 ? 'failure' : 'ranks', line),
     ),
@@ -73,7 +81,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
   return {
     whole,
     facts: [
-      fact('records', whole.length === 0 ? 'none' : tally(whole.map(({ kind }) => kind))),
+      fact('records', whole.length === 0 ? 'none' : tally(whole.map(({ kind }) => `"${kind}"`))),
       rest !== '' && fact('last line', 'incomplete: still being written, or truncated'),
     ],
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
@@ -83,7 +91,7 @@ const parseAppendOnly = <T extends { readonly kind: string }>(
 export const describeLog = (bytes: Uint8Array): Description => {
   const { whole, facts, findings } = parseAppendOnly<LogRecord>(bytes, isLogRecord);
   const starts = whole.filter(({ kind }) => kind === 'start').length;
-  const headline = `log of a master: ${plural(starts, 'attempt')}`;
+  const headline = `output of ${plural(starts, 'attempt')} that one master started`;
   return { headline, facts: [...facts, fact('more', 'flockstep logs ITEM')], findings };
 };
 
@@ -93,7 +101,7 @@ export const describeLogIndex = (bytes: Uint8Array): Description => {
   const items = new Set(parts.flatMap((part) => part.items.map(({ item }) => item)));
   const damaged = lines.length - parts.length;
   return {
-    headline: `index of a log: ${plural(items.size, 'item')}`,
+    headline: `locates the output of ${plural(items.size, 'item')} in a master's command log`,
     findings: damaged === 0 ? [] : [`${plural(damaged, 'line')} cannot be read`],
   };
 };
@@ -105,7 +113,11 @@ export const describeListing = (bytes: Uint8Array): Description | string => {
   const { shards, sha256 } = opened.value;
   if (contentDigest(bytes.subarray(end)) !== sha256) return 'its checksum does not match';
   const transactions = shards.reduce((sum, { number }) => sum + number, 0);
-  return { headline: `cached \`results\` rows after ${plural(transactions, 'ledger update')}` };
+  return {
+    headline:
+      `the rows that \`flockstep results\` lists, ` +
+      `as of ${plural(transactions, 'ledger update')}`,
+  };
 };
 
 /**
@@ -126,15 +138,15 @@ export const describeSnapshot = (bytes: Uint8Array): Description | string => {
     return start === body.length && sum.digest('hex') === sha256;
   });
   if (!isIntact) return 'its checksum does not match';
-  const what = since === undefined ? 'the items' : 'the changed items';
-  return { headline: `${what} of shard ${shard} after ${plural(number, 'transaction')}` };
+  const what = since === undefined ? 'all items' : 'the recently changed items';
+  return { headline: `the state of ${what} in shard ${shard}, as of ledger update ${number}` };
 };
 
 export const describeNotes = (bytes: Uint8Array): Description => {
   const { whole, facts, findings } = parseAppendOnly<Note>(bytes, isNote);
   const last = whole.at(-1);
   return {
-    headline: `event log of a master: ${plural(whole.length, 'event')}`,
+    headline: `one master recorded ${plural(whole.length, 'event')}`,
     facts: [...facts, last !== undefined && fact('last', last.text)],
     findings,
   };
@@ -153,17 +165,17 @@ export const describeSchemaless = (
   const text = bytes.length > 4096 ? '' : decodeFileText(bytes);
   const identity = CLUSTER_LOCK.exec(text)?.[1];
   if (identity !== undefined) {
-    const headline = `lock file with id ${short(identity)}`;
+    const headline = `masters lock this file to test locking across hosts (ID ${short(identity)})`;
     return { kind: 'cluster lock', description: { headline } };
   }
   if (bytes.length === 0 && /^(cluster\.[0-9]+\.free-|[0-9]+\.)[0-9]+\.lock$/.test(context.name)) {
-    const headline = 'empty, as expected: used only for locking';
+    const headline = 'empty, as expected, because it holds no data';
     const kind = context.name.startsWith('cluster') ? 'free lock of a proof' : 'lock of a shard';
     return { kind, description: { headline } };
   }
   const [, selection, named] = /^([0-9]+)\.([0-9a-f]{64})$/.exec(context.name) ?? [];
   if (named !== undefined && /^\[[0-9]/.test(decodeFileText(bytes.subarray(0, 2)))) {
-    const headline = `the order in which inputs were listed in selection ${selection}`;
+    const headline = `records the sequence in which selection ${selection} listed its inputs`;
     return {
       kind: 'order of the inputs',
       description: { headline, findings: checkName(bytes, named) },
@@ -180,7 +192,7 @@ export const describeSchemaless = (
   return {
     kind: 'payloads of an exchange',
     description: {
-      headline: `${plural(names.length, 'message')} in rank order: ${tally(names)}`,
+      headline: `${plural(names.length, 'message')}, one per master (by type: ${tally(names)})`,
       findings: checkName(bytes, digest),
     },
   };

@@ -66,10 +66,90 @@ import { COVERAGE } from '../../../base/records/generated/coverage.ts';
 
 const rankText = (rank: number | null): string => (rank === null ? 'no rank yet' : `rank ${rank}`);
 
+const LIFECYCLES: Readonly<Record<Frame['lifecycle'], string>> = {
+  joining: 'is joining',
+  qualifying: 'is testing the lock',
+  running: 'is running',
+  suspended: 'is waiting for a new lock proof',
+  draining: 'has been asked to stop',
+  leaving: 'is leaving',
+  stopping: 'is stopping',
+  left: 'has left',
+  failed: 'has failed',
+};
+
+const frameHeadline = ({ rank, run, lifecycle, sequence }: Frame): string =>
+  `${rank === null ? 'a new master' : `master ${rank}`} of run "${run}" ` +
+  `${LIFECYCLES[lifecycle]} (update ${sequence})`;
+
+const WRITE_MODES = {
+  'in-place': 'rewriting one file',
+  'fresh-name': 'creating new files',
+  both: 'both rewriting one file and creating new files',
+} as const;
+
+const VISIBLE_WRITES = {
+  unknown: "it is not known yet how other masters' updates are seen soonest",
+  either: "other masters' updates are seen promptly in both rewritten and new files",
+  'in-place': "other masters' updates are seen promptly only in rewritten files",
+  'fresh-name': "other masters' updates are seen promptly only in new files",
+} as const;
+
+const END_CHECKS = {
+  prepare: 'asking whether all masters are idle',
+  commit: 'all masters reported that they are idle',
+  abort: 'abandoned; the run continues',
+} as const;
+
+const PROOF_OUTCOMES = {
+  proved: 'passed, ending with',
+  refused: 'failed in',
+  attest: 'failed (pending a check that all masters are alive) in',
+  unheard: 'did not hear from every master in',
+} as const;
+
+const proofName = (view: number, generation: number | string): string =>
+  `${String(generation) === '0' ? 'initial proof' : `renewal ${generation}`} in view ${view}`;
+
+const REQUEST_EFFECTS = {
+  stop: 'asks to stop the run',
+  pause: 'asks to pause the job',
+  resume: 'asks to resume the job',
+  cancel: 'asks to cancel items',
+  add: 'asks to add items',
+  retry: 'asks to retry the failed items',
+  open: 'confirms that the root master has read all earlier entries',
+  retire: 'announces that `flockstep gc` is about to retire the job',
+} as const;
+
+const OPERATION_EFFECTS = {
+  claim: 'is leased to a master',
+  complete: 'is done, with no result to store',
+  commit: 'succeeded, and its result is being stored',
+  finish: 'is done, and its result is stored',
+  add: 'is part of the job',
+  again: 'will run again',
+  withdraw: 'will not run, because its input has changed',
+  miss: 'could not run, because the master did not find its input',
+  fail: 'had a failed attempt',
+  release: 'was given up by its master and is pending again',
+  revoke: 'was taken from its master and is pending again',
+  select: 'is in the current selection',
+  cancel: 'now counts as failed',
+} as const;
+
 const ITEMS_SHOWN = 8;
 
+const OUTPUT_ORIGINS = {
+  created: 'was created by this job',
+  foreign: 'existed before this job wrote to it',
+  unknown: 'may have existed before this job wrote to it',
+  mixed: 'has files that this job did not create',
+} as const;
+
 const operationText = (operation: Transaction['operations'][number]): string => {
-  if (operation.kind === 'view') return plural(operation.members.length, 'member');
+  if (operation.kind === 'view')
+    return `the run now has ${plural(operation.members.length, 'master')}`;
   if (operation.kind === 'roll') return `the ledger continues in segment ${operation.segment}`;
   if (operation.kind === 'keep') {
     const { from, share, except } = operation;
@@ -77,13 +157,14 @@ const operationText = (operation: Transaction['operations'][number]): string => 
     const phases = operation.pending === true ? 'finished and pending' : 'finished';
     return `carries over the ${phases} items of selection ${from}${part}, with ${plural(except.length, 'exception')}`;
   }
-  if (operation.kind === 'applied') return `the requests up to number ${operation.position}`;
-  return `${short(operation.item)}${'token' in operation ? `, token ${operation.token}` : ''}`;
+  if (operation.kind === 'applied') return `all requests up to number ${operation.position}`;
+  const token = 'token' in operation ? ` (token ${operation.token})` : '';
+  return `item ${short(operation.item)} ${OPERATION_EFFECTS[operation.kind]}${token}`;
 };
 
 const endOf = ({ exitStatus, signal, timedOut }: Result): string => {
   if (timedOut) return 'timed out';
-  return signal === null ? `exit status ${exitStatus}` : `killed by ${signal}`;
+  return signal === null ? `exited with status ${exitStatus}` : `was killed by ${signal}`;
 };
 
 const lineText = (line: LineReading): string => {
@@ -97,28 +178,34 @@ const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
     fact('incarnation', frame.incarnation),
     fact('job', frame.epoch === '' ? 'not known yet' : `${frame.epoch}, view ${frame.view}`),
     fact('heartbeat', String(frame.heartbeat)),
-    fact(
-      'carrier',
-      `write mode: ${frame.carrier.uses}; visibility of other masters' writes: ${frame.carrier.sees}`,
-    ),
+    fact('carrier', `${WRITE_MODES[frame.carrier.uses]}; ${VISIBLE_WRITES[frame.carrier.sees]}`),
     word &&
-      fact('its word', `this master reached phase ${word.phase} of barrier ${short(word.token)}`),
+      fact(
+        'its word',
+        `this master reached phase "${word.phase}" (barrier ID ${short(word.token)})`,
+      ),
     decision &&
       fact(
         'decision',
-        `phase ${decision.phase}: ${decision.ok ? 'agreed' : `failed, ${decision.error}`}`,
+        `phase "${decision.phase}" ${decision.ok ? 'passed' : `failed: ${decision.error}`}`,
       ),
     work &&
       fact(
         'work',
-        `${work.idle ? 'idle' : `${work.active} in progress`}, ` +
-          `${work.attempts} attempts, ${work.published} published, ${work.failed} failed`,
+        `${work.idle ? 'idle' : `${plural(work.active, 'item')} in progress`}; ` +
+          `so far ${plural(work.attempts, 'attempt')}, ` +
+          `${plural(work.published, 'result')} stored, ` +
+          `${work.failed} failed`,
       ),
-    probe && fact('end', `the root master's check for remaining work: ${probe.verdict}`),
-    vote && fact('vote', `${vote.idle ? 'idle' : 'busy'}${vote.committed ? ', committed' : ''}`),
-    renewal && fact('renewal', 'requested'),
-    stop && fact('stop', `asked to ${stop.kind}`),
-    failure && fact('failure', `${failure.code}: ${failure.text}`),
+    probe && fact('end', END_CHECKS[probe.verdict]),
+    vote &&
+      fact(
+        'vote',
+        `${vote.idle ? 'no work left' : 'still busy'}${vote.committed ? ' (confirmed)' : ''}`,
+      ),
+    renewal && fact('renewal', 'this master has asked to repeat the lock proof'),
+    stop && fact('stop', stop.kind === 'now' ? 'immediately' : 'after the running commands finish'),
+    failure && fact('failure', `${failure.text} [${failure.code}]`),
     ...announcementFacts(frame, context),
   ];
 };
@@ -128,7 +215,7 @@ const describeFrame = (frame: Frame, context: InspectContext): Description => {
   const matchesName =
     !/^[0-9]+\.json$/.test(context.name) || context.name === `${frame.sequence}.json`;
   return {
-    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle} (update ${frame.sequence})`,
+    headline: frameHeadline(frame),
     facts: frameFacts(frame, context),
     findings: matchesName ? [] : ['its file name does not match its update number'],
   };
@@ -158,12 +245,13 @@ export const describeRegister = (
       `${lineText(line)}${line.kind === 'frame' && line === current ? ', the current one' : ''}`,
     ),
   );
-  if (current.kind === 'blank') return { headline: 'not written yet', facts: lineFacts };
+  if (current.kind === 'blank')
+    return { headline: 'its master has not written a heartbeat yet', facts: lineFacts };
   const { frame } = current;
   const matchesName =
     !/^[0-9a-f]{32}\.json$/.test(context.name) || context.name === `${frame.incarnation}.json`;
   return {
-    headline: `${rankText(frame.rank)} of run ${frame.run} is ${frame.lifecycle} (update ${frame.sequence})`,
+    headline: frameHeadline(frame),
     facts: [...lineFacts, ...frameFacts(frame, context)],
     findings: [
       ...(matchesName ? [] : ['its file name belongs to another master']),
@@ -181,7 +269,7 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
   const { view, sequence, totals, recent, members } = latest.value;
   const { items, done, committing, failed, leased } = totals;
   return {
-    headline: `job progress reported by the root master (view ${view}, update ${sequence})`,
+    headline: `written by the root master (view ${view}, update ${sequence})`,
     facts: [
       fact(
         'items',
@@ -191,7 +279,8 @@ export const describeOverview = (bytes: Uint8Array): Description | string => {
       ...members.map(({ lifecycle, silentMs, held }, rank) =>
         fact(
           `master ${rank}`,
-          `${lifecycle}, holds ${plural(held, 'item')}, last heartbeat ${silentMs} ms ago`,
+          `state "${lifecycle}", ${plural(held, 'item')} claimed, ` +
+            `last heartbeat ${silentMs} ms before this update`,
         ),
       ),
     ],
@@ -209,14 +298,15 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   const { rank, view, name, sequence, token, words, verdict } = latest.value;
   const word = words.at(-1);
   return {
-    headline: `progress of the lock proof (${rankText(rank)}, view ${view}, update ${sequence})`,
+    headline: `written for master ${rank} in view ${view} (update ${sequence})`,
     facts: [
       fact('exchange', token === '' ? 'none yet' : short(token)),
-      word !== undefined && fact('its word', `this process has reached phase ${word.phase}`),
+      word !== undefined && fact('its word', `reached phase "${word.phase}"`),
       verdict &&
         fact(
           'verdict',
-          `${verdict.outcome} at phase ${verdict.phase} of barrier ${short(verdict.token)}` +
+          `proof ${short(verdict.token)} ${PROOF_OUTCOMES[verdict.outcome]} ` +
+            `phase "${verdict.phase}"` +
             (verdict.error === '' ? '' : `: ${verdict.error}`),
         ),
     ],
@@ -229,32 +319,33 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
 
 export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
-    headline: `a master of run ${roster.run} started on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
+    headline:
+      `a master of run "${roster.run}" started on ${roster.host} ` +
+      `(${rankText(roster.rank)}; ${plural(roster.size, 'master')} expected)`,
     facts: [
       fact('incarnation', roster.incarnation),
-      fact('process', `${roster.pid} on ${roster.host}`),
+      fact('process', String(roster.pid)),
       fact('job', roster.epoch === '' ? 'not specified (no --epoch)' : roster.epoch),
-      fact('options', `digest ${short(roster.configuration)}`),
-      fact('register', `${roster.capacity} bytes per line`),
+      fact('options', short(roster.configuration)),
+      fact('register', `${roster.capacity} bytes reserved per update`),
       roster.clusterKey !== '' && fact('cluster key', `fingerprint ${short(roster.clusterKey)}`),
     ],
   })),
   sealedRecordRow('view', VIEW, RECORD_BYTES_MAX, (view, context) => {
     const problem = validateView(view, numberInName(context) ?? view.view);
     return {
-      headline: `number ${view.view} of run ${view.run}: ${plural(view.members.length, 'master')}`,
+      headline:
+        `run "${view.run}" has ${plural(view.members.length, 'master')} ` + `in view ${view.view}`,
       facts: [
         fact('job', view.epoch),
         fact(
           'previous',
-          view.previous === ''
-            ? 'none: the first view'
-            : `view with digest ${short(view.previous)}`,
+          view.previous === '' ? 'none (this is the first)' : `checksum ${short(view.previous)}`,
         ),
         ...view.members.map((member) =>
           fact(
             `rank ${member.rank}`,
-            `${member.incarnation}, process ${member.pid} on ${member.host}`,
+            `process ${member.pid} on ${member.host}, master ID ${member.incarnation}`,
           ),
         ),
       ],
@@ -262,7 +353,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('abort record', ABORT, RECORD_BYTES_MAX, (abort) => ({
-    headline: `view ${abort.view} was stopped by rank ${abort.rank}: ${abort.code}`,
+    headline: `master ${abort.rank} stopped the run with error ${abort.code} in view ${abort.view}`,
     facts: [
       fact('cause', abort.text),
       fact('job', abort.epoch),
@@ -273,27 +364,25 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     verdict: 'the record is intact, but the run FAILED',
   })),
   sealedRecordRow('job', JOB, RECORD_BYTES_MAX, (job) => ({
-    headline: `${short(job.epoch)}, a ledger of ${plural(job.shards, 'shard')}`,
+    headline: `permanent settings of this job, whose ledger has ${plural(job.shards, 'shard')}`,
     facts: [
       fact('job', job.epoch),
-      fact('options', `digest ${short(job.configuration)}`),
+      fact('options', short(job.configuration)),
       fact('begun by', job.incarnation),
-      fact(
-        'an item is',
-        job.items === 'named' ? 'identified by name and content' : 'identified by content',
-      ),
+      fact('an item is', job.items === 'named' ? 'name and content' : 'content'),
     ],
   })),
   sealedRecordRow('retired results', RETIRED_RESULTS, INSPECT_BYTES_MAX, ({ epoch, current }) => ({
-    headline: plural(current, 'current result'),
+    headline: `the job had ${plural(current, 'current result')} when \`gc --retire\` was run`,
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('input lists', INPUT_LISTS, INSPECT_BYTES_MAX, ({ selection, files }) => ({
-    headline: `files read for selection ${selection}`,
-    facts: files.map(({ given, sha256 }) => fact('file', `${given} ${sha256}`)),
+    headline: `selection ${selection} read its inputs from ${plural(files.length, 'file')}`,
+    facts: files.map(({ given, sha256 }) => fact('file', `${given} (SHA-256 ${sha256})`)),
   })),
   sealedRecordRow('last list', LAST_LIST, RECORD_BYTES_MAX, ({ selection, count, list }) => ({
-    headline: `${plural(count, 'item')} in selection ${selection}`,
+    headline:
+      `selection ${selection} included all ${plural(count, 'item')} ` + `of a long list of values`,
     facts: [fact('list', list)],
   })),
   sealedRecordRow('command line', COMMAND_LINE, INSPECT_BYTES_MAX, ({ line }) => ({
@@ -301,7 +390,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     facts: [fact('line', line.text), fact('directory', line.directory)],
   })),
   sealedRecordRow('round of a job', REVISION, RECORD_BYTES_MAX, (revision) => ({
-    headline: `${revision.round}, ${revision.rerun === null ? 'remaining items' : `reruns ${revision.rerun} items`}`,
+    headline:
+      `revision ${revision.round} of the job runs the unfinished items` +
+      (revision.rerun === null ? '' : ` and reruns finished ones (--rerun ${revision.rerun})`),
     facts: [
       fact('job', revision.epoch),
       fact('command', revision.command),
@@ -310,12 +401,19 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     ],
   })),
   sealedRecordRow('sources of a job', SOURCES, SOURCES_BYTES_MAX, ({ number, roots, tables }) => ({
-    headline: `number ${number}: ${plural(roots.length, 'input root')}, ${plural(tables.length, 'table')}`,
+    headline:
+      `the job has read inputs from ${roots.length} ` +
+      `${roots.length === 1 ? 'directory' : 'directories'} ` +
+      `and ${plural(tables.length, 'table')} (version ${number} of this list)`,
     facts: [
       ...roots
         .slice(0, ITEMS_SHOWN)
         .map(({ origin, path, selection }) =>
-          fact('root', `${path} (shown as ${origin}/), last used in selection ${selection}`),
+          fact(
+            'root',
+            `${path} (called ${origin}/ in results), ` +
+              `last named by the input options of selection ${selection}`,
+          ),
         ),
       ...tables.slice(0, ITEMS_SHOWN).map((columns) => fact('columns', columns.join(', '))),
     ],
@@ -323,16 +421,22 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('entry of the coverage log', COVERAGE, COVERAGE_BYTES_MAX, (record) => {
     const { number, inputs, totals, incarnation } = record;
     return {
-      headline: `number ${number}: ${plural(inputs.length, 'file')} kept`,
+      headline: `entry ${number} keeps ${plural(inputs.length, 'input')}`,
       facts: [
         fact('written by', incarnation),
         fact(
           'campaign',
-          `${plural(totals.edges, 'edge')}, ${totals.kept} kept, ${totals.discarded} discarded`,
+          `${plural(totals.edges, 'edge')} reached, ${plural(totals.kept, 'input')} kept, ` +
+            `${totals.discarded} discarded`,
         ),
         ...inputs.slice(0, ITEMS_SHOWN).map(({ source, content, name, rank, finding }) => {
-          const verdict = finding?.kind ?? (rank === undefined ? 'measured' : `rank ${rank}`);
-          return fact(source, `${short(content)} ${name}: ${verdict}`);
+          const verdict =
+            finding === undefined
+              ? rank === undefined
+                ? 'coverage measured'
+                : `becomes an item (priority ${rank})`
+              : `causes a ${finding.kind}`;
+          return fact(source, `${name} (SHA-256 ${short(content)}): ${verdict}`);
         }),
       ],
     };
@@ -342,7 +446,7 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     STORED_REQUEST,
     INSPECT_BYTES_MAX,
     ({ position, request, state }) => ({
-      headline: `number ${position}: ${request.kind}`,
+      headline: `entry ${position} ${REQUEST_EFFECTS[request.kind]}`,
       facts: [
         fact('job', state.epoch),
         request.kind === 'cancel' &&
@@ -355,8 +459,8 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('addition to a job', ADDITION, INSPECT_BYTES_MAX, ({ epoch, items, kept }) => ({
     headline:
       kept === undefined
-        ? plural(items.length, 'item')
-        : 'resubmitted Python calls that already have results',
+        ? `${plural(items.length, 'item')} to add to the job`
+        : 'Python calls that were submitted again and already have results',
     facts: [fact('job', epoch)],
   })),
   sealedRecordRow('renewal manifest', RENEWAL_MANIFEST, RECORD_BYTES_MAX, (record) => {
@@ -367,50 +471,55 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
         fact('job', epoch),
         fact(
           'timing',
-          `random delay of up to ${configuration.jitterFraction} times the interval, ` +
-            `longest interval ${configuration.maximumIntervalSeconds} s, timeout ${configuration.timeoutSeconds} s`,
+          `each interval is extended at random by up to ${configuration.jitterFraction} times ` +
+            `its length, to at most ${configuration.maximumIntervalSeconds} s; ` +
+            `a renewal times out after ${configuration.timeoutSeconds} s`,
         ),
         fact('fingerprint', fingerprint),
       ],
       findings: [
         ...(fingerprint === configuration.fingerprint
           ? []
-          : ['its fingerprint does not match its configuration']),
-        ...(epoch === configuration.epoch ? [] : ['its epoch does not match its configuration']),
+          : ['its checksum does not match its settings']),
+        ...(epoch === configuration.epoch ? [] : ['it contains two different job IDs']),
       ],
     };
   }),
   sealedRecordRow('nonce', NONCE, RECORD_BYTES_MAX, (nonce) => ({
-    headline: `random test value written during a lock proof (write number ${nonce.sequence})`,
+    headline: `written by one lock holder for the next to read back (update ${nonce.sequence})`,
     facts: [fact('nonce', nonce.nonce)],
   })),
   sealedRecordRow('transaction', TRANSACTION, TRANSACTION_BYTES_MAX, (transaction, context) => {
     const { shard, number, operations } = transaction;
     const named = numberInName(context) ?? number;
     return {
-      headline: `number ${number} of shard ${shard}: ${tally(operations.map(({ kind }) => kind))}`,
+      headline:
+        `number ${number} in shard ${shard}, with ${plural(operations.length, 'operation')} ` +
+        `(${tally(operations.map(({ kind }) => `"${kind}"`))})`,
       facts: [
         fact('job', transaction.epoch),
-        fact('written in', `view ${transaction.view} by ${transaction.incarnation}`),
+        fact('written in', `view ${transaction.view} by master ${transaction.incarnation}`),
         fact(
           'previous',
           transaction.previous === ''
-            ? 'none: the first transaction'
-            : `digest ${short(transaction.previous)}`,
+            ? 'none (this is the first)'
+            : `checksum ${short(transaction.previous)}`,
         ),
         ...operations
           .slice(0, ITEMS_SHOWN)
           .map((operation) => fact(operation.kind, operationText(operation))),
         moreFact(operations.length, ITEMS_SHOWN, 'operations'),
       ],
-      findings: named === number ? [] : [`its file name indicates transaction ${named}`],
+      findings: named === number ? [] : [`its file name indicates update ${named}`],
     };
   }),
   sealedRecordRow('endings of a ledger segment', ENDINGS, TRANSACTION_BYTES_MAX, (record) => {
     const { epoch, shard, segment, endings } = record;
     const failed = endings.filter(({ reason }) => reason !== undefined).length;
     return {
-      headline: `${plural(endings.length, 'attempt')} recorded in shard ${shard}, ${failed} failed`,
+      headline:
+        `outcomes of ${plural(endings.length, 'attempt')} in shard ${shard}, ` +
+        `of which ${failed} failed`,
       facts: [fact('job', epoch), fact('segment', segment)],
     };
   }),
@@ -418,19 +527,21 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     const verdict = evidence.verified
       ? `the lock was verified across ${plural(evidence.clients, 'client')}${withKind(evidence.lock)}`
       : evidence.clean
-        ? 'no lock proof is needed with a single client'
-        : 'the proof failed';
+        ? 'not needed, because all masters use the same client'
+        : 'failed';
     const described = {
-      headline: `lock proof ${evidence.generation} of view ${evidence.view}: ${verdict}`,
+      headline: `${verdict} (${proofName(evidence.view, evidence.generation)})`,
       facts: [
         evidence.error !== '' && fact('error', evidence.error),
         fact('job', evidence.epoch),
         fact('lock', evidence.lock ?? 'flock'),
         fact(
           'counted',
-          Object.entries(evidence.counts)
-            .map(([name, count]) => `${name} ${count}`)
-            .join(', '),
+          `${plural(evidence.counts.rounds, 'turn')} at holding the lock; checks: ` +
+            `${evidence.counts.contentionChecks} of exclusion, ` +
+            `${evidence.counts.releaseChecks} of release, ` +
+            `${evidence.counts.visibilityChecks} of data visibility, ` +
+            `${evidence.counts.identityChecks} of lock file identity`,
         ),
         fact('took', duration(evidence.elapsedMs / 1000)),
         ...evidence.members.map(({ rank, host, kernel, mount }) =>
@@ -448,7 +559,9 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     PROOF_DELAYS,
     RECORD_BYTES_MAX,
     ({ view, generation, delays }) => ({
-      headline: `lock proof ${generation} of view ${view}, as timed by rank 0`,
+      headline:
+        `how soon writes became visible during ${String(generation) === '0' ? 'the ' : ''}` +
+        `${proofName(view, generation)}, measured by rank 0`,
       facts: delays.map(({ holder, reader, ms }) =>
         fact(`rank ${reader}`, `saw the data written by rank ${holder} after ${ms} ms`),
       ),
@@ -458,15 +571,26 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     'declared output',
     DECLARED_OUTPUT,
     RECORD_BYTES_MAX,
-    ({ path, found, left }) => ({
-      headline: `${path} ${found === 'foreign' ? 'has files that this job did not create' : 'was created by this job'}`,
-      facts: [fact('last attempt', left === undefined ? 'running or killed' : 'ended')],
+    ({ path, origin, found, left }) => ({
+      headline: `${path} ${OUTPUT_ORIGINS[origin ?? (found === 'foreign' ? 'mixed' : 'created')]}`,
+      facts: [
+        fact(
+          'last attempt',
+          left !== undefined
+            ? 'has ended'
+            : found === undefined
+              ? 'status not recorded in this file'
+              : 'is still running, or was killed',
+        ),
+      ],
     }),
   ),
   sealedRecordRow('state of iterate', ITERATION, RECORD_BYTES_MAX, (record) => {
     const { program, state, isLast, members, failure } = record;
     return {
-      headline: `saved after round ${state.round} of computation ${program.position}`,
+      headline:
+        `saved after round ${state.round} ` +
+        `of the program's computation number ${program.position}`,
       facts: [
         fact('finished', isLast ? 'yes' : 'no'),
         fact('group', plural(members, 'member')),
@@ -475,14 +599,18 @@ export const RECORD_ROWS: readonly InspectorRow[] = [
     };
   }),
   sealedRecordRow('result', RESULT, RESULT_BYTES_MAX, (result, context) => ({
-    headline: `item ${short(result.item)}${result.name === null ? '' : ` (${result.name})`}: ${endOf(result)}`,
+    headline:
+      `the command for item ${short(result.item)}` +
+      `${result.name === null ? '' : ` (${result.name})`} ` +
+      endOf(result),
     facts: [
       fact('job', result.epoch),
       fact('token', String(result.token)),
       fact('took', duration(result.durationMs / 1000)),
       fact(
         'output',
-        `${plural(result.stdout.bytes, 'byte')}${result.stdout.truncated ? ' (truncated)' : ''}; ` +
+        `${plural(result.stdout.bytes, 'byte')} of stdout` +
+          `${result.stdout.truncated ? ' (truncated in this record)' : ''}, ` +
           `${plural(result.stderr.bytes, 'byte')} of stderr`,
       ),
       ...result.files
