@@ -144,7 +144,8 @@ export class MetricsFile {
       await this.writing;
       return this.write(finalFigures(mergeFigures([...this.known.values()]), counts), exitStatus);
     };
-    const message = `write the metrics to ${this.path}: timed out after ${FINAL_WRITE_MS / 1000} s`;
+    const message =
+      `cannot write the metrics to ${this.path}: ` + `timed out after ${FINAL_WRITE_MS / 1000} s`;
     const late = sleep(FINAL_WRITE_MS, new FlockstepError('E_STORE', message), { ref: false });
     return Promise.race([ended(), late]);
   }

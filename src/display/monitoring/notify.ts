@@ -123,7 +123,7 @@ const runCommand = async (
   const { status, signal, startError, timedOut } = await child.ended;
   // A background process of the command may still hold this pipe.
   child.process.stderr?.destroy();
-  if (startError !== null) return messageOf(startError);
+  if (startError !== null) return `could not be started: ${messageOf(startError)}`;
   if (timedOut) return `did not exit within ${duration(limitMs / 1000)}`;
   if (status === 0) return null;
   const last = lastLine(child.stderrTail, Infinity);

@@ -85,6 +85,8 @@ export const findMastersWithGaps = async (
 export const gapWarning = (flag: OutputFlag, line: string): string => {
   const cause = 'a master of this job was interrupted or had a write error';
   return flag === 'print'
-    ? `--print may have skipped items that had finished: ${cause}. \`${line}\` prints the whole output`
-    : `--joblog may be missing items that had finished: ${cause}. \`${line}\` lists every item`;
+    ? `--print may have skipped items that had finished, because ${cause}. ` +
+        `\`${line}\` prints the whole output`
+    : `--joblog may be missing items that had finished, because ${cause}. ` +
+        `\`${line}\` lists every item`;
 };

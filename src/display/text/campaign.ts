@@ -47,7 +47,8 @@ export const findingsText = (campaign: Campaign): string => {
 export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `${plural(discardedFindings, 'finding')} discarded: duplicate code path, or the bug's input limit was reached`,
+      `${plural(discardedFindings, 'finding')} discarded: ` +
+        'same code path as an earlier finding, or too many inputs for one bug',
     unexamined !== 0 &&
       `${crashesText(unexamined)} not examined: same coverage as a frequently seen bug`,
   ]);
@@ -71,7 +72,7 @@ export const campaignBrief = ({ edges, bugs, crashes, hangs }: Campaign): string
   ].join(', ');
 
 export const newBugsText = ({ count, id, title }: NewBugs): string =>
-  `${count === 1 ? 'new bug' : `${count} new bugs, most recently`} ${id}: ${formatBugTitle(title)}`;
+  `${count === 1 ? 'new bug' : `${count} new bugs; the latest is`} ${id}: ${formatBugTitle(title)}`;
 
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
@@ -107,8 +108,8 @@ export const campaignHints = (campaign: Campaign, executions: number): string[] 
     ];
   if (edges > 0 && kept + imported + crashes + hangs === 0)
     return [
-      'no child reached new coverage. The coverage build may not be reading its input:',
-      "pass its arguments, as in --coverage './app-afl -x {}', or --stdin if it reads standard input.",
+      'no child reached new coverage. The coverage build may not be reading its input.',
+      "Give its arguments, as in --coverage './app-afl -x {}', or pass --stdin if it reads stdin.",
       'After fixing this, pass --rerun all to run the seeds again',
     ];
   return edges === 0 && kept > 0

@@ -21,7 +21,7 @@ const spaceLines = ({ space, committing }: Collection): string[] => {
   if (space === undefined) return [];
   const freedBy = (key: string, option: string | null): string | null =>
     key === 'attempts' && committing !== undefined
-      ? `resuming the job (to complete ${plural(committing, 'result')}), then --yes`
+      ? `--yes, after you resume the job to finish storing ${plural(committing, 'result')}`
       : option;
   const line = (title: string, size: string, inodes: string, option: string | null): string =>
     `${title.padEnd(24)}${size.padStart(11)}${inodes.padStart(10)}  ${option ?? ''}`.trimEnd();
@@ -58,12 +58,12 @@ export const formatGcReport = (record: Collection): string => {
   const head = `flockstep: ${dryRun ? planned : `removed ${plural(removed, 'path')}`}`;
   const steps = actions.map(({ kind, path }) => `${verb}${kind} ${path}`);
   return [
-    `${head}${live > 0 ? ` (${plural(live, 'live master')}: files in use are kept)` : ''}`,
+    `${head}${live > 0 ? ` (keeping files in use by ${plural(live, 'live master')})` : ''}`,
     ...abridgeList(steps, ACTIONS_SHOWN).map((line) => `  ${line}`),
     ...freed,
     ...failures.map(({ path, text }) => `  cannot remove ${path}: ${text}`),
     ...(record.budgetEnded
-      ? ['  stopped at the limit for one cleanup pass; repeat the command to continue']
+      ? ['  stopped early because each cleanup pass is limited; repeat the command to continue']
       : []),
     ...spaceLines(record),
     '',

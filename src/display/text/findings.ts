@@ -103,7 +103,8 @@ const tableLines = (bugs: readonly ListedBug[], view: FindingsView): string[] =>
 const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
   compact([
     discardedFindings !== 0 &&
-      `discarded:  ${plural(discardedFindings, 'input')} (duplicate code path, or the bug's input limit was reached)`,
+      `discarded:  ${plural(discardedFindings, 'input')} ` +
+        '(same code path as an earlier finding, or too many inputs for one bug)',
     unexamined !== 0 &&
       `unexamined: ${plural(unexamined, 'input')} that crashed with the same coverage as a frequently seen bug`,
   ]);

@@ -121,7 +121,7 @@ const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
   const last = { text: `results:  ${results}` };
   if (abort === null) return [last];
   return [
-    { text: `ended by master ${abort.rank}, ${abort.code}: ${abort.text}`, how: 'red' },
+    { text: `ended by master ${abort.rank} with error ${abort.code}: ${abort.text}`, how: 'red' },
     last,
   ];
 };

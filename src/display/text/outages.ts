@@ -5,5 +5,7 @@ import type { JobOutage } from '../../jobs/reader/rules/outages.ts';
 
 export const describeOutage = ({ beganAt, endedAt, hosts, call }: JobOutage): string => {
   const length = endedAt === null ? 'unknown length' : outageDurationText(endedAt - beganAt);
-  return printable(`file server outage of ${length} on ${fewNames(hosts)} (${call})`);
+  return printable(
+    `file server outage of ${length} on ${fewNames(hosts)} (first call to hang: ${call})`,
+  );
 };

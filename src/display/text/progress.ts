@@ -133,8 +133,13 @@ export const formatEventLine = (event: MasterEvent): string | null => {
           ? ''
           : `; in ${plural(earlier.views, 'earlier view')}: ${renewalCounts(earlier)}`;
       const odd =
-        event.quarantined === 0 ? '' : `, ${plural(event.quarantined, 'invalid request')} ignored`;
-      return `lock renewals: latest proof number ${generation}, ${renewalCounts(event.metrics)}${before}${odd}`;
+        event.quarantined === 0
+          ? ''
+          : `; ${plural(event.quarantined, 'invalid renewal request')} ignored`;
+      return (
+        `lock renewals: ${renewalCounts(event.metrics)} ` +
+        `(the latest proof is number ${generation})${before}${odd}`
+      );
     }
     case 'refused-input':
       return `input refused: ${printable(event.name)}: ${printable(event.text)}`;
@@ -154,7 +159,7 @@ export const formatEventLine = (event: MasterEvent): string | null => {
         failures > 1
           ? `the last ${failures} commands on ${printable(host)} all failed immediately`
           : `a command on ${printable(host)} failed`;
-      return `${what} (${cause}): other hosts continue; this host will retry periodically`;
+      return `${what} (${cause}). This host will retry periodically while other hosts continue`;
     }
     case 'outage':
       return outageText(event);

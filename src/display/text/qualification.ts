@@ -98,7 +98,11 @@ const formatConclusion = (record: Qualification, colour: boolean): string => {
     return `${paint(text, 'yellow', colour)} ${suffix}`;
   }
   const refused = `lock NOT qualified${withKind(record.lock)}`;
-  return `${paint(record.exitCode === 65 ? refused : 'ended without a result', 'red', colour)} ${suffix}`;
+  return `${paint(
+    record.exitCode === 65 ? refused : 'the lock proof ended without a result',
+    'red',
+    colour,
+  )} ${suffix}`;
 };
 
 const mountText = ({ type, source, options }: Qualification['members'][number]['mount']): string =>

@@ -188,7 +188,7 @@ const failedRows = (report: Report, context: TextContext): string[] => {
     ...moreRow(report.failed - shown.flatMap(({ names }) => names).length),
     ...(hasLogs ? [`logs:             ${logs}`] : []),
     ...[...remedies].map(
-      (advice) => `to remake the inputs of these items first, ${printable(advice)}`,
+      (advice) => `first, to remake the inputs of these items, ${printable(advice)}`,
     ),
     'run them again:   the same command with --retry-failed',
   ];

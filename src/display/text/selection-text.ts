@@ -11,7 +11,7 @@ export const outsideLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,
   isIncomplete = false,
 ): string[] => {
-  const unlisted = isIncomplete ? "that the last run's input scan has not reached yet" : null;
+  const unlisted = isIncomplete ? 'whose inputs the last run has not listed yet' : null;
   const [items, results] = [
     plural(setAside, 'unfinished or failed item'),
     plural(earlier, 'result'),

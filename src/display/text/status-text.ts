@@ -196,15 +196,19 @@ const truncateCommandLine = (text: string): string =>
  */
 const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   if (commandLine === undefined)
-    return command === undefined ? [] : [`  runs   ${printable(command)} (shown without quotes)`];
+    return command === undefined
+      ? []
+      : [`  runs   ${printable(command)} (shell quoting is not shown)`];
   const { text, directory, job, inputsFrom } = commandLine;
   return [
     `  in     ${directory}`,
     `  line   ${truncateCommandLine(text)}`,
     ...(inputsFrom === undefined
       ? []
-      : [`  inputs from the earlier command: ${truncateCommandLine(inputsFrom)}`]),
-    ...(moved === true ? [`         check these paths: the job has moved from ${job}`] : []),
+      : [`  inputs come from an earlier command line: ${truncateCommandLine(inputsFrom)}`]),
+    ...(moved === true
+      ? [`         the job has moved from ${job}, so the paths above may be out of date`]
+      : []),
   ].map(printable);
 };
 
@@ -244,7 +248,9 @@ export const formatStatus = (status: Status, columns: number): string => {
     ...stepLines(status),
     ...queue,
     `  lock   ${lockText(proof)}`,
-    ...(abort === null ? [] : [`  ended  by master ${abort.rank}, ${abort.code}: ${abort.text}`]),
+    ...(abort === null
+      ? []
+      : [`  ended  by master ${abort.rank} with error ${abort.code}: ${abort.text}`]),
     ...(group === undefined ? [] : memberLines(group, MASTERS_SHOWN).map((line) => `  ${line}`)),
     ...(hasOverview && hasItems ? tableLines(hostRows(masters), columns) : []),
     ...(group !== undefined && !hasItems ? [] : masterLines(hasOverview ? silent : masters)),

@@ -84,7 +84,10 @@ export class NdArray<Data extends NumericArray = NumericArray> {
       refuseUsage(`NdArray: data must be a typed array of ${dtype ?? 'numbers'}`);
     const length = shape.reduce((product: number, each) => product * each, ELEMENTS[type][1]);
     if (length !== data.length || !shape.every((each) => Number.isSafeInteger(each) && each >= 0))
-      refuseUsage(`NdArray: ${data.length} numbers do not fit the shape [${shape.join(', ')}]`);
+      refuseUsage(
+        `NdArray: data has length ${data.length}, ` +
+          `which does not match the shape [${shape.join(', ')}]`,
+      );
     this.data = data;
     this.shape = [...shape];
     this.dtype = type;

@@ -207,7 +207,7 @@ export const packParts = (parts: Parts): Chunks => {
 export const pack = (value: unknown): Uint8Array[] => packParts(partsOf(value));
 
 export const damagedValue = (why: string): FlockstepError =>
-  new FlockstepError('E_RECORD', `a value is damaged: ${why}`);
+  new FlockstepError('E_RECORD', `a received or stored value is damaged: ${why}`);
 
 /** Parses the JSON line of a packed value. Throws E_RECORD if it is invalid. */
 export const parseHeader = (line: Uint8Array): PackedHeader => {

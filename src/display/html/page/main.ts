@@ -156,7 +156,7 @@ const timesSection = (data: ReportData, items: ItemTableView): HTMLElement | nul
       'div',
       { class: 'pair' },
       table(
-        'Items by time',
+        'Items by duration',
         [{ title: 'time', isNarrow: true }, { title: '' }, { title: 'items', isNumber: true }],
         bins,
       ),
@@ -181,7 +181,7 @@ const runSection = (data: ReportData): HTMLElement | null => {
   const columns = [
     { title: 'hosts' },
     { title: 'masters', isNumber: true },
-    { title: 'job directory on' },
+    { title: 'file system' },
     { title: 'kernel', isMinor: true },
   ];
   return section(
