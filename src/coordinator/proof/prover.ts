@@ -325,7 +325,8 @@ export class Prover {
       if (mustPropagate(error)) throw error;
       ports.log.warn(
         { error: describe(error) },
-        'the masters could not exchange their host descriptions',
+        'the masters could not exchange details of their hosts and mounts; ' +
+          'the lock proof continues without them',
       );
     }
     this.evidence = new EvidenceStore(ports.directory, {

@@ -332,10 +332,12 @@ export class Renewal {
 
   /** The generation that would begin next, or why this master cannot request one. */
   next(): { readonly generation: Generation } | { readonly refusal: string } {
-    if (this.context.membership.rank !== 0) return { refusal: 'only master 0 can start a renewal' };
-    if (this.state.failures > 0) return { refusal: 'a renewal has failed' };
+    if (this.context.membership.rank !== 0)
+      return { refusal: 'only the root master (rank 0) can renew the lock proof' };
+    if (this.state.failures > 0)
+      return { refusal: 'the lock proof cannot be renewed, because an earlier renewal failed' };
     if (!this.hasTime)
-      return { refusal: 'the time limit of master 0 leaves no time for a renewal' };
+      return { refusal: 'the root master is too close to its time limit to renew the lock proof' };
     return { generation: newestOf(this.state) + 1n };
   }
 

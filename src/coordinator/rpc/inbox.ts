@@ -288,7 +288,7 @@ export class CallInbox {
       ignoreFailure(error);
       log.warn(
         { from, name, error: messageOf(error) },
-        'could not move an invalid call file aside',
+        'could not move aside a file that is not a valid call; ignoring it',
       );
     });
     this.moving.add(moving);

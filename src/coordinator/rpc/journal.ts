@@ -141,13 +141,14 @@ export class Journal implements JournalPort {
     const segments = this.#files.segments();
     if (generations.length === 0 && segments.length > 0)
       throw this.#recordError(
-        `cannot be opened because its lives/ subdirectory, which records the IDs already used, is empty. ` +
-          `Restore lives/ from a backup, or move the journal away to discard its sessions`,
+        `is an incomplete call journal: its lives/ subdirectory is empty. Restore lives/ from ` +
+          `a backup, or move the journal away to discard its record of past calls`,
       );
     const life = Math.max(generations.at(-1) ?? 0, segments.at(-1)?.life ?? 0) + 1;
     if (life > JOURNAL_GENERATION_MAX)
       throw this.#recordError(
-        `has been reopened too many times (the limit is ${JOURNAL_GENERATION_MAX})`,
+        `is a call journal that has been reopened too many times ` +
+          `(the limit is ${JOURNAL_GENERATION_MAX})`,
       );
     this.#reach('life.begin');
     const record = sealRecord({ schema: CALL_LIFE.schema, life, incarnation });
@@ -172,7 +173,8 @@ export class Journal implements JournalPort {
     if (newest > life) throw this.#evicted(newest);
     if (newest < life)
       throw this.#recordError(
-        `is incomplete: the record of journal generation ${life} was removed`,
+        `is an incomplete call journal: the file that this process created in lives/ ` +
+          `(number ${life}) was removed`,
       );
   }
 
@@ -189,7 +191,7 @@ export class Journal implements JournalPort {
     }
     throw new FlockstepError(
       'E_IN_USE',
-      `${this.path}: the journal changed while being read; another program is writing to it`,
+      `${this.path}: the call journal changed while being read; another program is writing to it`,
     );
   }
 
@@ -348,7 +350,8 @@ export class Journal implements JournalPort {
   #evicted(life: number): FlockstepError {
     return new FlockstepError(
       'E_EVICTED',
-      `${this.path}: another process took over this journal (generation ${life}); stopping`,
+      `${this.path}: another process has opened this call journal (generation ${life}), ` +
+        `so this process can no longer use it`,
       { details: { path: this.path, life } },
     );
   }

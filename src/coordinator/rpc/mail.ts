@@ -407,7 +407,7 @@ export class RegisterMail implements ReplierMail {
 
   private checkMayAct(): void {
     if (this.isStopped)
-      throw new FlockstepError('E_EVICTED', 'this master may no longer make or answer calls');
+      throw new FlockstepError('E_EVICTED', 'this master can no longer make or answer calls');
   }
 
   /**
@@ -455,7 +455,10 @@ export class RegisterMail implements ReplierMail {
     const write = async (): Promise<void> => {
       const outcome = await this.directories.write(peer, kind, name, text);
       if (outcome === 'conflict')
-        throw new FlockstepError('E_RECORD', 'the file name is already in use');
+        throw new FlockstepError(
+          'E_RECORD',
+          'a file with that name but different content already exists',
+        );
       mail.hasFile = true;
       mail.isStuck = false;
       if (this.posted.to(peer, kind, name) !== mail)
@@ -468,7 +471,7 @@ export class RegisterMail implements ReplierMail {
       mail.staysInline = true;
       this.context.log.warn(
         { peer, kind, name, error: messageOf(error) },
-        'could not write a call or reply file',
+        'could not write a call or reply to a file, so its delivery may be delayed',
       );
     });
     this.spills.add(running);
@@ -532,7 +535,7 @@ export class RegisterMail implements ReplierMail {
       this.hasWarned = true;
       this.context.log.warn(
         { peer: endpoint, malformed },
-        'ignoring malformed call notifications from another master',
+        'another master sent malformed calls or replies; this master is ignoring them',
       );
     }
     const incoming = { frame, entries: new Map(entries.map((entry) => [entryKey(entry), entry])) };

@@ -159,7 +159,7 @@ export class MemberCallService {
     this.replying = this.reply().catch((error: unknown) => {
       this.context.ports.log.error(
         { error: messageOf(error) },
-        'stopped answering calls because of an error',
+        'this member has stopped answering calls because of an error',
       );
     });
   }

@@ -58,7 +58,7 @@ const validateProcedureName = (name: unknown): string | null => {
   if (CONTROL_STEPS.has(name) || name === 'sequence')
     return 'the name is reserved for a built-in operation';
   return name.startsWith(BUILT_IN_PREFIX)
-    ? `names that begin with ${BUILT_IN_PREFIX} are reserved`
+    ? `names that begin with '${BUILT_IN_PREFIX}' are reserved`
     : null;
 };
 
@@ -68,10 +68,10 @@ export const compileProcedure = (spec: ProcedureSpec, compile: CompileSchema): P
   const why = validateProcedureName(name);
   if (why !== null) throw refused(name, why);
   if (!Object.hasOwn(FUNCTIONS, effect))
-    throw refused(name, `effect must be one of ${Object.keys(FUNCTIONS).join(', ')}`);
+    throw refused(name, `'effect' must be one of: ${Object.keys(FUNCTIONS).join(', ')}`);
   for (const key of FUNCTIONS[effect])
     if (!Object.hasOwn(spec, key) || typeof (spec as object)[key as never] !== 'function')
-      throw refused(name, `effect '${effect}' requires a function named ${key}`);
+      throw refused(name, `effect '${effect}' requires a function named '${key}'`);
   if (effect === 'journal' && !isJson(spec.initialState))
     throw refused(name, 'initialState must be a JSON value');
   const { arguments: argumentsSchema, result: resultSchema, ...rest } = spec;
@@ -88,7 +88,8 @@ export const buildProcedureRegistry = (
 ): ReadonlyMap<string, Procedure> => {
   const registry = new Map<string, Procedure>();
   for (const procedure of procedures) {
-    if (registry.has(procedure.name)) throw refused(procedure.name, 'the name is defined twice');
+    if (registry.has(procedure.name))
+      throw refused(procedure.name, 'another procedure has the same name');
     registry.set(procedure.name, procedure);
   }
   return registry;

@@ -226,7 +226,10 @@ export class Publisher {
       if (isProgrammingError(error)) this.context.failed(error);
       // A leftover answer is harmless: it is still correct, and the caller has either received it
       // or will ignore it.
-      log.warn({ to, kind, name, error: messageOf(error) }, 'could not remove the reply to a call');
+      log.warn(
+        { to, kind, name, error: messageOf(error) },
+        'could not remove a reply that is no longer needed; calls are not affected',
+      );
     }
     onPoint('withdraw.end');
   }

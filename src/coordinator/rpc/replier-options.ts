@@ -98,7 +98,7 @@ export const rulesOf = (
     const procedure = procedures.get(name);
     if (procedure?.effect !== 'journal')
       refuseUsage(
-        `the call journal contains state changes for procedure ${name}, ` +
+        `the call journal contains state changes for procedure '${name}', ` +
           `but no procedure of that name is registered with effect 'journal'`,
       );
     return procedure.reduce(state ?? procedure.initialState, effect as object);

@@ -156,7 +156,7 @@ export class Requester {
     const id = this.lastId;
     return new Promise((resolve) => {
       const cancel = (): void =>
-        this.dispatch({ kind: 'cancel', id, text: 'cancelled by its caller' });
+        this.dispatch({ kind: 'cancel', id, text: 'the caller cancelled the call' });
       signal?.addEventListener('abort', cancel, { once: true });
       this.waiting.set(id, (outcome) => {
         signal?.removeEventListener('abort', cancel);

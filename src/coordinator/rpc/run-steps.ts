@@ -65,7 +65,10 @@ const outcomeOf = (
   const reason = outcome.ok ? procedure.checkResult(outcome.result) : '';
   return reason === ''
     ? { kind: 'outcome', outcome, effect }
-    : { kind: 'fault', text: `${procedure.name} returned an invalid result: ${reason}` };
+    : {
+        kind: 'fault',
+        text: `procedure '${procedure.name}' returned an invalid result: ${reason}`,
+      };
 };
 
 const withDeadline = async <T>(
@@ -77,7 +80,7 @@ const withDeadline = async <T>(
   if (deadlineMs === undefined) return running;
   const timer = new AbortController();
   const late = work.clock.sleep(deadlineMs, timer.signal).then((): never => {
-    throw new Error(`${name} did not return within ${deadlineMs} ms`);
+    throw new Error(`procedure '${name}' did not return within ${deadlineMs} ms`);
   });
   try {
     return await Promise.race([running, late]);
@@ -95,7 +98,7 @@ const startStep = (
   const { generation, procedures } = work;
   const procedure = procedures.get(step.procedure);
   if (procedure === undefined)
-    return { kind: 'fault', text: `${step.procedure} is not registered` };
+    return { kind: 'fault', text: `procedure '${step.procedure}' is not registered` };
   const context = { from: run.from, mark: step.mark, signal: generation.stopSignal };
   switch (procedure.effect) {
     case 'journal': {
@@ -209,7 +212,7 @@ export const applyPending = async (work: StepContext, pending: PendingEffect): P
   while (!generation.hasEnded) {
     try {
       if (procedure?.effect !== 'marked')
-        throw new Error(`${name} is not registered as a procedure with effect 'marked'`);
+        throw new Error(`'${name}' is not registered as a procedure with effect 'marked'`);
       reach('apply.begin');
       if (!(await procedure.isApplied(effect, mark))) await procedure.apply(effect, mark);
       reach('apply.end');

@@ -31,7 +31,7 @@ export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
   return (schema, what) => {
     if (typeof schema !== 'object' || schema === null || Array.isArray(schema))
       throw refused(what, 'expected a JSON Schema object');
-    if ('$async' in schema) throw refused(what, 'a schema must not be asynchronous');
+    if ('$async' in schema) throw refused(what, 'asynchronous schemas ($async) are not supported');
     let validate: ReturnType<typeof ajv.compile>;
     try {
       validate = ajv.compile(schema);
@@ -41,7 +41,9 @@ export const loadSchemaCompiler = async (): Promise<CompileSchema> => {
     return (value) => {
       if (validate(value)) return '';
       const first = validate.errors?.[0];
-      return boundedText(`${first?.instancePath || '/'} ${first?.message ?? 'does not fit'}`);
+      return boundedText(
+        `${first?.instancePath || '/'} ${first?.message ?? 'does not match the schema'}`,
+      );
     };
   };
 };

@@ -29,7 +29,7 @@ import { RECONNECT_MS_MAX } from '../members/outage-policy.ts';
 
 /** How long a leaving master waits for its last answers to be received. */
 export const DELIVERY_MS = 1_000;
-const TOO_BIG = `a reply is limited to ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
+const TOO_BIG = `the reply exceeds the limit of ${REPLIER_SETTINGS.replyBytesMax / 1024} KiB`;
 /** An outbox (a journal of outstanding calls) is compacted above this size. */
 const OUTBOX_BYTES_MAX = 1024 * 1024;
 
@@ -211,7 +211,7 @@ export class CallService implements Calls {
       // The master keeps running. Calls to it go unanswered, and get the outcome `unknown`.
       this.context.ports.log.error(
         { error: messageOf(error) },
-        'stopped answering calls because of an error',
+        'this master has stopped answering calls because of an error',
       );
     });
   }
@@ -224,7 +224,7 @@ export class CallService implements Calls {
   ): Promise<CallResult> {
     const to = this.endpointOf(peer);
     if (typeof args !== 'object' || args === null || Array.isArray(args))
-      refuseUsage(`arguments of ${procedure} must be an object`);
+      refuseUsage(`the arguments for procedure '${procedure}' must be passed as an object`);
     if (!PROCEDURE_NAME.test(procedure))
       refuseUsage(`${JSON.stringify(procedure)} is not a valid procedure name`);
     if (this.isClosed)
@@ -284,7 +284,10 @@ export class CallService implements Calls {
     const named = /^rank-(0|[1-9][0-9]{0,5})$/.exec(peer);
     if (named !== null && !isMember(Number(named[1])))
       refuseUsage(`cannot call ${peer}: no current member has that rank`);
-    if (!isEndpoint(peer)) refuseUsage(`${JSON.stringify(peer)} is not a valid endpoint`);
+    if (!isEndpoint(peer))
+      refuseUsage(
+        `${JSON.stringify(peer)} is not a valid endpoint; pass a rank, or a name such as "rank-0"`,
+      );
     return peer;
   }
 
@@ -338,7 +341,7 @@ export class CallService implements Calls {
       ignoreFailure(error);
       ports.log.error(
         { error: messageOf(error) },
-        'could not resume the calls of a previous process',
+        'could not resume the unanswered calls from before this master restarted',
       );
     }
   }

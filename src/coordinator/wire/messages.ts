@@ -92,7 +92,7 @@ const validateTextLengths = (request: object): string | null => {
   for (const [name, { max, instead }] of Object.entries(LONG_TEXTS)) {
     const text: unknown = (request as Record<string, unknown>)[name];
     if (typeof text === 'string' && text.length > max)
-      return `${name} is longer than 1 MiB; ${instead}`;
+      return `the field '${name}' is longer than 1 MiB; ${instead}`;
   }
   return null;
 };
@@ -101,7 +101,10 @@ const validateTextLengths = (request: object): string | null => {
 export const parseRequest = (line: string | null): ParsedRequest => {
   const refused = (reason: string): ParsedRequest => ({ ok: false, reason: boundedText(reason) });
   if (line === null)
-    return refused(`longer than ${AGENT_LINE_BYTES_MAX} bytes; for a long text, pass a path`);
+    return refused(
+      `the request is longer than ${AGENT_LINE_BYTES_MAX} bytes; ` +
+        'put large data in a file and pass its path',
+    );
   line = withJoinedSurrogates(line);
   const unparsable = whyUnparsable(line);
   if (unparsable !== null) return refused(unparsable);
@@ -116,7 +119,8 @@ export const parseRequest = (line: string | null): ParsedRequest => {
   if (repeated !== null) return refused(`duplicate key ${JSON.stringify(repeated.slice(0, 64))}`);
   if (type === 'hello' && v !== AGENT_VERSION)
     return refused(
-      `unsupported protocol version ${JSON.stringify(v) ?? 'none'}; this agent supports version ${AGENT_VERSION}`,
+      `unsupported protocol version ${JSON.stringify(v) ?? '(none given)'}; ` +
+        `this agent supports version ${AGENT_VERSION}`,
     );
   const tooLong = validateTextLengths(value);
   if (tooLong !== null) return refused(`${type}: ${tooLong}`);

@@ -166,8 +166,8 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   if (!ascending) found.push(`members are not in strictly ascending rank order`);
   if (!isDeepStrictEqual(representatives, topology.representatives))
     found.push(
-      `the ranks recorded as representing the clients are ${listed(representatives)}, ` +
-        `but the lowest ranks on the clients are ${listed(topology.representatives)}`,
+      `the field 'representatives' must list the lowest rank on each client, ` +
+        `${listed(topology.representatives)}, but lists ${listed(representatives)}`,
     );
   if (record.clients !== topology.representatives.length)
     found.push(
@@ -176,7 +176,8 @@ const topologyFindings = (record: Evidence, topology: Topology): string[] => {
   const synthetic = topology.members.some((member) => member.synthetic);
   if (record.syntheticTopology !== synthetic)
     found.push(
-      `the field syntheticTopology is ${record.syntheticTopology}, but the member list implies ${synthetic}`,
+      `the field 'syntheticTopology' is ${record.syntheticTopology}, ` +
+        `but the member list implies ${synthetic}`,
     );
   const kernels = new Map<string, string>();
   for (const { rank, client, kernel, synthetic: injected } of members) {
@@ -200,12 +201,14 @@ const timeFindings = (record: Evidence): string[] => {
     sumMs += elapsedMs;
     if (localMs > elapsedMs + ROUNDING_MS)
       found.push(
-        `${phase}: local work took ${localMs} ms, longer than the whole phase (${elapsedMs} ms)`,
+        `one master's part of phase '${phase}' is recorded as taking ${localMs} ms, ` +
+          `longer than the whole phase (${elapsedMs} ms)`,
       );
   }
   if (sumMs > record.elapsedMs + ROUNDING_MS * (record.phases.length + 1))
     found.push(
-      `the phases took ${sumMs.toFixed(3)} ms, longer than the whole proof (${record.elapsedMs} ms)`,
+      `the recorded times of the phases add up to ${sumMs.toFixed(3)} ms, ` +
+        `more than that of the whole proof (${record.elapsedMs} ms)`,
     );
   return found;
 };
@@ -226,14 +229,19 @@ const phaseFindings = (record: Evidence, expected: readonly string[]): string[] 
   for (let index = 0; index < length; index++)
     if (phases[index] !== expected[index])
       return [
-        `phase ${index} is ${phases[index] ?? 'absent'} instead of ${expected[index] ?? 'absent'}`,
+        `phase ${index} of the lock proof ` +
+          (phases[index] === undefined ? 'is missing' : `is recorded as '${phases[index]}'`) +
+          (expected[index] === undefined
+            ? ', but the proof should have ended before it'
+            : `; expected '${expected[index]}'`),
       ];
   return [];
 };
 
 const countFindings = (record: Evidence, expected: Counts): string[] =>
   COUNT_NAMES.filter((name) => record.counts[name] !== expected[name]).map(
-    (name) => `${name} is ${record.counts[name]} instead of ${expected[name]}`,
+    (name) =>
+      `the recorded count '${name}' is ${record.counts[name]}, but should be ${expected[name]}`,
   );
 
 const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
@@ -241,18 +249,19 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, counts);
   if (!record.clean) found.push('the proof is marked as both verified and failed');
   if (record.scope !== 'cross-client-files-v1')
-    found.push(`a verified proof cannot have scope ${record.scope}`);
+    found.push(`the proof is marked as verified, but its 'scope' field is '${record.scope}'`);
   if (topology.representatives.length < 2)
     found.push('a verified proof requires at least two clients');
   if (!areHoldersOf(holders, topology.representatives, BigInt(record.generation)))
     found.push(
-      `the ranks that held the lock (${listed(holders)}) are not the ones scheduled to test it`,
+      `the ranks that held the lock, ${listed(holders)}, are not the ones scheduled to test it`,
     );
   if (!record.members.every(({ client }) => isClient(client)))
     found.push('a verified proof requires a client id for every member');
   if (record.ways.length === 0 || new Set(record.ways).size !== record.ways.length)
     found.push(
-      `a verified proof must list at least one read method and no duplicates, but lists ${listed(record.ways)}`,
+      `the field 'ways' of a verified proof must list at least one read method and no ` +
+        `duplicates, but lists ${listed(record.ways)}`,
     );
   const missing = operationsFor(record.lock).filter((name) => !record.operations.includes(name));
   if (missing.length > 0)
@@ -281,14 +290,19 @@ const verifiedFindings = (record: Evidence, topology: Topology): string[] => {
 const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
   const found = countFindings(record, NO_COUNTS);
   if (record.scope !== 'same-client-v1')
-    found.push(`a single-client proof cannot have scope ${record.scope}`);
+    found.push(
+      `the 'scope' field of a single-client proof cannot be '${record.scope}'`,
+    );
   if (topology.representatives.length !== 1)
     found.push(
       `a proof with ${topology.representatives.length} clients must be marked as verified or failed`,
     );
   if (record.ways.length > 0)
-    found.push(`an unverified proof cannot have read methods, but lists ${listed(record.ways)}`);
-  if (record.transcript !== '') found.push('an unverified proof cannot have a transcript digest');
+    found.push(
+      `the proof is not marked as verified, but its 'ways' field lists ${listed(record.ways)}`,
+    );
+  if (record.transcript !== '')
+    found.push("the proof is not marked as verified, but its 'transcript' field is not empty");
   if (record.error !== '') found.push('the proof is marked as error-free, but records an error');
   return [...found, ...phaseFindings(record, [MEMBERSHIP])];
 };
@@ -296,10 +310,15 @@ const unverifiedFindings = (record: Evidence, topology: Topology): string[] => {
 const failedFindings = (record: Evidence, topology: Topology): string[] => {
   const { counts: limits, phases } = expectedProofOf(record, topology);
   const found = COUNT_NAMES.filter((name) => record.counts[name] > limits[name]).map(
-    (name) => `${name} is ${record.counts[name]}, but at most ${limits[name]} are possible`,
+    (name) =>
+      `the recorded count '${name}' is ${record.counts[name]}, but cannot exceed ${limits[name]}`,
   );
-  if (record.scope !== 'none') found.push(`a failed proof cannot have scope ${record.scope}`);
-  if (record.transcript !== '') found.push('a failed proof cannot have a transcript digest');
+  if (record.scope !== 'none')
+    found.push(
+      `the proof is marked as failed, but its 'scope' field is '${record.scope}', not 'none'`,
+    );
+  if (record.transcript !== '')
+    found.push("the proof is marked as failed, but its 'transcript' field is not empty");
   if (record.error === '') found.push('the proof is marked as failed, but records no error');
   const reached = record.phases.length;
   // Check the sequence of phases only if the proof got past the first one. Before that, the masters
@@ -313,10 +332,11 @@ export const verifyEvidence = (record: Evidence): string[] => {
   const topology = topologyOf(record.members.filter(({ client }) => client !== ''));
   const found = topologyFindings(record, topology);
   if (BigInt(record.generation) > GENERATION_MAX)
-    found.push(`generation ${record.generation} exceeds 63 bits`);
+    found.push(`the proof's generation number, ${record.generation}, does not fit in 63 bits`);
   if (record.members.length > 0 && !record.members.some(({ rank }) => rank === record.writer))
     found.push(`the proof was recorded by rank ${record.writer}, which is not a member`);
-  if (record.ways.some((way) => !READ_METHODS.includes(way))) found.push('unknown read method');
+  if (record.ways.some((way) => !READ_METHODS.includes(way)))
+    found.push(`the field 'ways' lists an unknown read method: ${listed(record.ways)}`);
   const kind = record.verified
     ? verifiedFindings
     : record.clean
@@ -371,16 +391,20 @@ export const verifySeries = (
   const found: string[] = [];
   for (const [index, { key, record }] of series.entries()) {
     const name = evidenceName(key);
-    if (record.epoch !== epoch) found.push(`${name}: belongs to epoch ${record.epoch}`);
+    if (record.epoch !== epoch)
+      found.push(`${name} belongs to a different job (epoch ${record.epoch})`);
     if (record.view !== key.view || BigInt(record.generation) !== key.generation)
-      found.push(`${name}: belongs to view ${record.view}, generation ${record.generation}`);
+      found.push(
+        `${name} is misnamed: it contains lock proof ${record.generation} of view ${record.view}`,
+      );
     const prior = series[index - 1];
     if (prior === undefined) continue;
-    if (compareKeys(prior.key, key) >= 0) found.push(`${name}: is out of order`);
+    if (compareKeys(prior.key, key) >= 0) found.push(`${name} is out of order`);
     if (prior.key.view !== key.view) continue;
     if (!prior.record.clean)
       found.push(
-        `${name}: should not exist, because lock proof ${prior.key.generation} of the same view failed`,
+        `${name} should not exist, because the preceding lock proof of its view ` +
+          `(number ${prior.key.generation}) failed`,
       );
     // Only the first record and the last `EVIDENCE_KEPT_MAX` are retained, so a long series has a
     // gap after its first record. Allow that gap in any series of more than half that many records:
@@ -388,9 +412,7 @@ export const verifySeries = (
     // retained.
     const mayFollowGap = index === 1 && series.length > EVIDENCE_KEPT_MAX / 2;
     if (!mayFollowGap && key.generation > prior.key.generation + 1n)
-      found.push(
-        `${name}: the lock proofs between number ${prior.key.generation} and this one are missing`,
-      );
+      found.push(`the lock proofs between ${evidenceName(prior.key)} and ${name} are missing`);
   }
   return found;
 };

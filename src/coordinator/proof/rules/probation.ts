@@ -103,7 +103,7 @@ const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
     return isLocalByOption(facts, EXAMINER)
       ? 'both mounts are at fault'
       : "the joining host's mount is at fault";
-  if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault: ${remedy}`;
+  if (isLocalByOption(facts, EXAMINER)) return `the mount of ${root} is at fault, so ${remedy}`;
   if (mayBeRootsFault(facts, failure) && facts.failedClients > 1)
     return (
       `${facts.failedClients} clients have failed the lock test with ${root}; ` +
@@ -113,7 +113,7 @@ const suspectOfTwo = (facts: ProbationFacts, failure: ProofFailure): string => {
 };
 
 const refusalText = (facts: ProbationFacts, failure: ProofFailure, detail: string): string => {
-  const refused = `host ${hostOf(facts, CANDIDATE)} may not join`;
+  const refused = `host ${hostOf(facts, CANDIDATE)} cannot join`;
   const parts =
     facts.clients > 1
       ? [

@@ -150,7 +150,7 @@ export const validateRenewalRequest = (state: RenewalState, request: unknown): s
   const expected = nextRequest(state);
   const fields = Object.keys(expected) as (keyof RenewalRequest)[];
   const other = fields.find((field) => request[field] !== expected[field]);
-  return other === undefined ? null : `the renewal request has an unexpected ${other}`;
+  return other === undefined ? null : `the request's '${other}' field has an unexpected value`;
 };
 
 export const begun = (state: RenewalState): RenewalState => ({ ...state, isInFlight: true });

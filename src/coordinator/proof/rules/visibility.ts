@@ -150,7 +150,7 @@ export const verifyVisibility = (
   const { verdict, deadlineMs, measurements, error } = visibility;
   const found: string[] = [];
   const key = (kind: string, writer: number, reader: number): string =>
-    `${kind} from rank ${writer} to rank ${reader}`;
+    `'${kind}' from rank ${writer} to rank ${reader}`;
   const seen = measurements.map(({ kind, writer, reader }) => key(kind, writer, reader));
   const expected = representatives.flatMap((writer) =>
     VISIBILITY_KINDS.flatMap((kind) =>
@@ -160,21 +160,26 @@ export const verifyVisibility = (
     ),
   );
   for (const [index, name] of seen.entries()) {
-    if (!expected.includes(name)) found.push(`unexpected visibility measurement: ${name}`);
-    if (seen.indexOf(name) !== index) found.push(`duplicate visibility measurement: ${name}`);
+    if (!expected.includes(name))
+      found.push(`the file visibility test has an unexpected measurement of ${name}`);
+    if (seen.indexOf(name) !== index)
+      found.push(`the file visibility test has a duplicate measurement of ${name}`);
   }
   for (const name of expected)
-    if (error === '' && !seen.includes(name)) found.push(`missing visibility measurement: ${name}`);
+    if (error === '' && !seen.includes(name))
+      found.push(`the file visibility test has no measurement of ${name}`);
   for (const { kind, writer, reader, delayMs } of measurements)
     if (delayMs !== null && delayMs > deadlineMs)
       found.push(
-        `${key(kind, writer, reader)} took ${delayMs} ms to become visible, which exceeds the deadline`,
+        `the file visibility test records ${delayMs} ms for ${key(kind, writer, reader)}, ` +
+          `longer than its deadline of ${deadlineMs} ms`,
       );
   const measured = { ...beginVisibility(representatives), measurements };
   const due = visibilityOf(measured, error).verdict;
   if (verdict !== due)
     found.push(
-      `the file visibility test is recorded as ${verdict}, but its measurements imply ${due}`,
+      `the file visibility test is recorded as '${verdict}', ` +
+        `but its measurements imply '${due}'`,
     );
   return found;
 };

@@ -222,7 +222,11 @@ const replay = (
   const body =
     decision.kind === 'replay'
       ? parseReplyBody(decision.body)
-      : bodyWith(steps, STATUS.RETRY_UNCACHED_REP, 'executed before; the reply was not kept');
+      : bodyWith(
+          steps,
+          STATUS.RETRY_UNCACHED_REP,
+          'the call has already run, but its reply was not saved',
+        );
   check(body !== null, 'a cached reply must have a valid body');
   const answer = replied(state, admitted.addressee, address, body);
   return { kind: 'answer', answer, isCached: decision.kind === 'replay' };
@@ -343,5 +347,5 @@ export const admit = (state: ReplierState, arrival: Arrival, nowMs: number): Adm
   if (admission.kind !== 'answer' || admission.answer.as === 'reply') return admission;
   if (allowRefusal(state, mailName, admission.answer)) return admission;
   state.counters.unanswered += 1;
-  return { kind: 'noise', reason: 'too many refusals' };
+  return { kind: 'noise', reason: 'too many calls were refused, so this one gets no reply' };
 };

@@ -184,7 +184,8 @@ export const nextStep = (state: ReplierState, run: RequestRun, nowMs: number): S
           state,
           run,
           STATUS.NOT_ONLY_OP,
-          "after a change to the journal, only steps with effect 'journal' may run",
+          "in one call, a procedure with effect 'journal' cannot be followed by one " +
+            'with a different effect',
         );
       else {
         if (shape.effect === 'outside') run.isOutside = true;

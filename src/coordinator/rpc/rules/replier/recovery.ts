@@ -203,7 +203,10 @@ class JournalReplay {
         // A snapshot supersedes all earlier lines, including damaged ones.
         const { life } = item.value;
         if (life >= this.options.life)
-          return `line ${item.line} was written by a process that opened the journal later (generation ${life})`;
+          return (
+            `line ${item.line} was written by another process, which opened the journal ` +
+            `after this one did (generation ${life})`
+          );
         this.table = tableOf(item.value, this.options.life);
         this.position = { number: item.value.number, scope: EMPTY_SCOPE };
         return null;
@@ -241,7 +244,7 @@ class JournalReplay {
       const scope = known.get(number);
       if (scope === undefined)
         return `${where}: commit ${number} is missing, and its changes are unknown`;
-      const refusal = this.lose(scope, `${where} (number ${number})`);
+      const refusal = this.lose(scope, `${where} (commit ${number})`);
       if (refusal !== null) return refusal;
     }
     return null;
@@ -249,7 +252,10 @@ class JournalReplay {
 
   private lose(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
-      return `${where} is damaged; it recorded a change to the state of ${scope.procedures.join(', ')}`;
+      return (
+        `${where}: a damaged or missing entry changed the saved state of ` +
+        `procedure '${scope.procedures.join("', '")}'`
+      );
     for (const session of scope.sessions) this.lostSessions.add(session);
     for (const client of scope.clients) this.lostClients.add(client);
     return null;
@@ -286,7 +292,7 @@ class JournalReplay {
       const read = readLeniently(text);
       if (read === null) this.loseAll();
       else {
-        const refusal = this.lose(read.scope, `line ${line} (number ${read.number})`);
+        const refusal = this.lose(read.scope, `line ${line} (commit ${read.number})`);
         if (refusal !== null) return refusal;
       }
     }

@@ -38,7 +38,7 @@ import { STATUS, statusName } from '../status.ts';
 
 const refuse = (work: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
-  settleUnexecuted(work, out.call, status, `the peer answered ${status}`);
+  settleUnexecuted(work, out.call, status, `the called process returned error ${status}`);
 };
 
 /**
@@ -150,17 +150,17 @@ const takeHeaderRefusal = (work: Transition, out: Outstanding, header: ReplyHead
  */
 const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: string): void => {
   if (name.startsWith('PROG_'))
-    return loseSession(work, 'PROG_UNAVAIL', `the peer answered ${name}`);
+    return loseSession(work, 'PROG_UNAVAIL', `the called process returned error ${name}`);
   if (name === 'SYSTEM_ERR') return backOff(work, out);
   // `life` changes whenever the callee restarts. If it is unchanged, the callee has refused every
   // copy of this call in the same way, so the call has not run. Otherwise, an earlier copy may have
   // been executed before the restart.
   if (life === out.life) refuse(work, out, name);
-  else settleUnknown(work, out, `the peer answered ${name}`);
+  else settleUnknown(work, out, `the called process returned error ${name}`);
   release(work, out, false);
   // Do not reuse the sequence id, because the callee might still execute the old request after a
   // restart.
-  drain(work, `the peer answered ${name}`);
+  drain(work, `the called process returned error ${name}`);
 };
 
 const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {

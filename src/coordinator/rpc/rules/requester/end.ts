@@ -39,7 +39,7 @@ export const dropSession = (work: Transition, text: string): void => {
 };
 
 export const loseSession = (work: Transition, status: string, text: string): void => {
-  dropSession(work, `lost the session with the called process: ${text}`);
+  dropSession(work, `the call session was lost: ${text}`);
   noteAttempt(work, status, text);
 };
 

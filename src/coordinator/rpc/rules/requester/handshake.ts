@@ -185,7 +185,7 @@ const takeRefused = (work: Transition, opening: Opening, name: string): void => 
   if (name === 'SYSTEM_ERR') return backOffOpening(work, opening);
   endOpening(work);
   if (opening.step === 'destroy-session') return;
-  const text = `the peer answered ${name}`;
+  const text = `the called process returned error ${name}`;
   // The peer's program may still be starting. Other RPC errors are permanent.
   if (name.startsWith('PROG_')) return noteAttempt(work, name, text);
   failHandshake(work, name, text);

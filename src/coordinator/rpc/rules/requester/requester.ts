@@ -148,7 +148,7 @@ const dispatch = (work: Transition): void => {
         work,
         call,
         tooBig,
-        `the call exceeds a size limit of the called process: ${tooBig}`,
+        `the call was not sent, because it is larger than the called process accepts (${tooBig})`,
       );
   }
 };

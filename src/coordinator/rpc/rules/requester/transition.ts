@@ -177,4 +177,5 @@ export const settleUnexecuted = (
   });
 };
 
-export const headerText = (status: number): string => `the peer answered ${statusName(status)}`;
+export const headerText = (status: number): string =>
+  `the called process returned error ${statusName(status)}`;
