@@ -58,15 +58,15 @@ const validateDeclaredPath = (
 ): string | null => {
   const slots = placeholdersIn([parts]);
   const unknown = slots.find(({ word }) => replacementOf(word, values) === undefined);
-  if (unknown !== undefined) return `${unknown.text} is not a placeholder of this item`;
+  if (unknown !== undefined) return `${unknown.text} is not a placeholder or a column of this item`;
   if (values.from !== undefined && slots.some(({ word }) => word === ''))
     return 'with --from, {} is a temporary path that is removed after the command';
-  if (path === '') return 'the path is empty';
+  if (path === '') return 'this expands to an empty path';
   const isShared = Object.values(values.shared ?? {}).some(
     (shared) => here !== undefined && isAtOrBelow(resolve(here, path), shared),
   );
   return isShared
-    ? `${path} is or lies inside a --with path, so every item would depend on it`
+    ? `${path} would be written at or below a --with path, so every item would depend on it`
     : null;
 };
 

@@ -186,9 +186,9 @@ export const replacementOf = (
 /** Returns null if `command` can be expanded, and otherwise a message for the user. */
 export const whyNotCommand = (command: readonly string[]): string | null => {
   if (command.length === 0) return 'no command given: put it after `--`';
-  if (command[0] === '') return 'the program name is empty';
+  if (command[0] === '') return 'the first word of the command is empty; it must name a program';
   const withNul = command.findIndex((argument) => argument.includes('\0'));
-  return withNul < 0 ? null : `argument ${withNul} contains a NUL character`;
+  return withNul < 0 ? null : `argument ${withNul} of the command contains a NUL character`;
 };
 
 /** True when the program itself may depend on the item and so cannot be checked in advance. */

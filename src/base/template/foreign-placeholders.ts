@@ -9,14 +9,14 @@ const SHELL_EDIT = `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"'
 const FOREIGN: readonly (readonly [pattern: RegExp, remedy: string])[] = [
   [
     /(?<!\$)\{0?%\}/,
-    'use $FLOCKSTEP_WORKER in a script for the job slot, or --gpus-per-item to assign GPUs',
+    'read the slot number from $FLOCKSTEP_WORKER in a script, or assign GPUs with --gpus-per-item',
   ],
   [/(?<!\$)\{(?:-?\d+)?=.*?=\}/s, SHELL_EDIT],
-  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'negative positions are not supported; count from {1} instead'],
+  [/(?<!\$)\{-[1-9]\d?[/.]{0,2}\}/, 'use a positive position instead, counting from {1}'],
   // The remaining placeholders belong to `parallel --plus`. Its `{...}` is left out, because that
   // text often appears in commands for other reasons.
   [/(?<!\$)\{\d*(?:\+\/|\+\.{1,3}|\.\.|\/\.{2,3}|%%?[._][\w.]+)\}/, SHELL_EDIT],
-  [/(?<!\$)\{[0#]#\}/, 'flockstep supports only {#}, the position of the input'],
+  [/(?<!\$)\{[0#]#\}/, 'use {#} for the position of the input'],
 ];
 
 /** The first positional placeholder that is out of range for an item with `count` values. */
@@ -48,7 +48,9 @@ export const foreignPlaceholders = (
   const line = command.join(' ');
   const notices = FOREIGN.flatMap(([pattern, remedy]) => {
     const found = pattern.exec(line);
-    return found === null ? [] : [`GNU parallel’s ${found[0]} is not replaced: ${remedy}`];
+    return found === null
+      ? []
+      : [`GNU parallel’s ${found[0]} is not replaced by flockstep; ${remedy}`];
   });
   const position = positionBeyond(command, count);
   if (position !== undefined)

@@ -64,7 +64,11 @@ export class Caller {
       return failedAnswer(id, CALLEE_LEFT);
     if (result.kind !== 'replied' || !result.ok) return failedAnswer(id, result);
     if (!isMemberReply(result.result))
-      return failedAnswer(id, { kind: 'unknown', text: 'the reply is invalid', known: null });
+      return failedAnswer(id, {
+        kind: 'unknown',
+        text: 'the called member sent an invalid reply',
+        known: null,
+      });
     const { outcome, status, text, value } = result.result;
     const answer = { type: 'answer', id, outcome, ok: status === 'OK', status, text } as const;
     if (value === null) return { ...answer, result: null };
@@ -109,7 +113,7 @@ export class Caller {
       void endWait(() => ({ kind: 'refused', status, text: `${text} before it was sent` }));
     const send = (): Promise<CallResult> =>
       link.calls.call(member, CALL, args, { guarded, signal, deadlineMs: untilMs - clock.now() });
-    const cancel = (): void => giveUp('CANCELLED', 'cancelled');
+    const cancel = (): void => giveUp('CANCELLED', 'the call was cancelled');
     if (signal.aborted) cancel();
     const limit = this.limits.get(member) ?? limitTo(PROGRAM_CALLS_MAX);
     this.limits.set(member, limit);
@@ -118,7 +122,7 @@ export class Caller {
     if (deadlineMs < Infinity && !waiting.signal.aborted)
       void clock
         .sleep(deadlineMs, waiting.signal)
-        .then(() => giveUp('DEADLINE', 'its deadline expired'));
+        .then(() => giveUp('DEADLINE', 'the call timed out'));
     return result.promise;
   }
 }

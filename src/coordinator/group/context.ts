@@ -64,5 +64,8 @@ export const callMember = async (
   if (!rosters.has(id) || signal?.aborted === true) return null;
   if (link.calls.isClosed) return new Promise(() => {});
   const text = result.kind === 'unknown' ? result.text : `${result.status} ${result.text}`;
-  throw groupFailure('unknown', `${procedure} received no answer: ${text}`);
+  throw groupFailure(
+    'unknown',
+    `an internal call to another member (${procedure}) failed: ${text}`,
+  );
 };

@@ -15,7 +15,7 @@ export const IDLE_CHECK_MS = 1_000;
 
 const isEmpty = (value: unknown): value is object =>
   typeof value === 'object' && value !== null && Object.keys(value).length === 0;
-const NO_ARGUMENTS = { is: isEmpty, why: () => 'it has no arguments' };
+const NO_ARGUMENTS = { is: isEmpty, why: () => 'this procedure takes no arguments' };
 
 export class IdleMembers {
   readonly procedure: Procedure;

@@ -157,8 +157,9 @@ export class MessageInbox {
     if (value === null)
       throw new FlockstepError(
         'E_RECORD',
-        `receive: a message from member ${from} with tag ${tag} was sent before a call to recover(), and ` +
-          'was dropped to make room for newer ones; use a new communicator to skip old messages',
+        `receive: a message from member ${from} with tag ${tag}, sent before a call to ` +
+          'recover(), was dropped to make room for newer messages; use a new communicator to ' +
+          'skip old messages',
       );
     const { json, ...fields } = await store.deliverOnce(value);
     const data = json as AgentMessageOf<'received'>['data'];

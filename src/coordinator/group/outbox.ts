@@ -31,7 +31,10 @@ export class MessageOutbox {
   async send(request: AgentRequestOf<'send'>, wait: OperationWait): Promise<void> {
     const { rosters, store, recoveries } = this.context;
     const { tag, view } = request;
-    const to = request.member ?? request.to ?? refuseUsage('send needs `to` or `member`');
+    const to =
+      request.member ??
+      request.to ??
+      refuseUsage('send: the request needs a `to` or `member` field');
     const given = { json: request.data, packed: request.packed };
     const what = `message to ${to}`;
     const known = rosters.forRequest(view);

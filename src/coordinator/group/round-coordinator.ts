@@ -67,7 +67,11 @@ export const PLAIN_BARRIER: Part = { kind: 'barrier', root: null, values: [] };
 const isPlainBarrier = (part: Part): boolean => isDeepStrictEqual(part, PLAIN_BARRIER);
 
 export const parseGroupReply = (result: object): GroupReply => {
-  if (!isGroupReply(result)) throw groupFailure('unknown', `${GROUP} received an invalid answer`);
+  if (!isGroupReply(result))
+    throw groupFailure(
+      'unknown',
+      `another member sent an invalid reply to an internal call (${GROUP})`,
+    );
   return result;
 };
 

@@ -45,11 +45,13 @@ export class ServedProcedures {
   declare(declared: DeclaredProcedure): void {
     const { procedure: name } = declared;
     if (name.startsWith(BUILT_IN_PREFIX) || name === 'sequence' || CONTROL_STEPS.has(name))
-      refuseUsage(`serve ${name}: this name is reserved by flockstep; choose another`);
+      refuseUsage(`cannot serve "${name}": this name is reserved by flockstep; choose another`);
     if (this.procedures.has(name))
-      refuseUsage(`serve ${name}: this procedure is already being served`);
+      refuseUsage(`cannot serve "${name}": this procedure is already being served`);
     if (this.procedures.size >= PROCEDURES_MAX)
-      refuseUsage(`serve ${name}: a member can serve at most ${PROCEDURES_MAX} procedures`);
+      refuseUsage(
+        `cannot serve "${name}": a member can serve at most ${PROCEDURES_MAX} procedures`,
+      );
     this.procedures.set(name, declared);
   }
 

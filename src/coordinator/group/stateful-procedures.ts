@@ -104,7 +104,8 @@ export class StatefulProcedures {
     if (bytes > STATE_BYTES_MAX)
       throw new FlockstepError(
         'E_BUDGET',
-        `the ${kind} of ${call.procedure} has ${bytes} bytes, and the limit is ${STATE_BYTES_MAX}`,
+        `the ${kind} of procedure "${call.procedure}" is too large to store ` +
+          `(${bytes} bytes; the limit is ${STATE_BYTES_MAX})`,
       );
     const result = await state.commit(kind, { ...call, json });
     return result.kind === 'replied' && result.ok ? response : result;
@@ -116,6 +117,9 @@ export class StatefulProcedures {
     const from = `rank-${this.context.rosters.rank}`;
     const question = { procedure, arguments: {}, from, step: 'apply', effect, mark } as const;
     const response = await this.context.agent.served.ask(question, this.closing.signal);
-    if (response?.ok !== true) throw new Error(response?.text ?? 'the member has left');
+    if (response?.ok !== true)
+      throw new Error(
+        response?.text ?? 'the member left before the effect of the call was applied',
+      );
   }
 }

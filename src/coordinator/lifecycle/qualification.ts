@@ -171,7 +171,10 @@ class QualificationRun {
       await monitor.check();
       if (failure.error !== null) throw failure.error;
       if (control.drain.aborted || control.now.aborted)
-        throw new FlockstepError('E_INTERRUPTED', 'asked to stop before all renewals were done');
+        throw new FlockstepError(
+          'E_INTERRUPTED',
+          'asked to stop before all renewals of the lock proof were done',
+        );
       renewal.poll(true);
       // Root waits for the generation that it started; a peer polls for root's next request.
       if (rank === 0 && renewal.inFlight) await renewal.settled();

@@ -67,7 +67,7 @@ const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
 
 const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   ...dropped,
-  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin: ${why}` },
+  error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin because ${why}` },
   othersGoOn: true,
 });
 
@@ -120,7 +120,7 @@ const rejoin = async (
       throw refusal('the job is finished');
     }
     if ((await entry.lacksInputs?.(latest.epoch)) === true)
-      throw refusal('the others exited before all inputs were listed');
+      throw refusal('the other masters exited before all inputs were listed');
   };
   const outcome = await runIncarnation({
     ...entry,

@@ -67,7 +67,7 @@ export const exchangeError = (
 
 const validateBarrierMessage = (payload: unknown, from: number, phase: string): PayloadBarrier => {
   if (!isPayloadBarrier(payload) || payload.rank !== from)
-    throw new FlockstepError('E_CONTROL', `malformed ${phase} message from master ${from}`);
+    throw new FlockstepError('E_CONTROL', `master ${from} sent a malformed "${phase}" message`);
   if (payload.code !== '')
     throw new FlockstepError(knownCode(payload.code), `master ${from}: ${payload.error}`);
   return payload;

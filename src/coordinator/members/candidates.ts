@@ -77,7 +77,10 @@ export class PastMembers {
       const why = this.read(ports, this.next);
       if (why !== null && ++this.tries < TRIES_MAX) return false;
       if (why !== null)
-        ports.log.warn({ view: this.next, why }, 'cannot read a record left by earlier masters');
+        ports.log.warn(
+          { view: this.next, why },
+          'cannot read the member list of an earlier view; continuing without it',
+        );
       this.tries = 0;
       this.next += 1;
     }

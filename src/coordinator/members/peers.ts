@@ -302,7 +302,7 @@ export class PeerRegister {
     if (this.damage === null) return;
     throw new FlockstepError(
       'E_RECORD',
-      `${this.directory.hostPath(this.path)}: ${this.damage}; ` +
+      `cannot read the heartbeat file ${this.directory.hostPath(this.path)}: ${this.damage}; ` +
         'stop the master that writes this file, then move the file away',
     );
   }
@@ -350,7 +350,8 @@ export class Peers {
 
   get(rank: number): PeerRegister {
     const register = this.registers.get(rank);
-    if (register === undefined) throw new FlockstepError('E_INVARIANT', `no peer of rank ${rank}`);
+    if (register === undefined)
+      throw new FlockstepError('E_INVARIANT', `no other master has rank ${rank}`);
     return register;
   }
 

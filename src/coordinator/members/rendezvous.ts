@@ -221,9 +221,11 @@ const timeoutError = (context: RendezvousContext, why: string): FlockstepError =
     trouble === null
       ? ''
       : ` (the lock test with the running masters was inconclusive: ${trouble})`;
-  const late = `${why} after ${Math.round(context.options.joinTimeoutMs / 1000)} s${cause}`;
+  const late =
+    'could not join the run within ' +
+    `${Math.round(context.options.joinTimeoutMs / 1000)} s: ${why}${cause}`;
   const full = context.lacksRoom?.() ?? '';
   if (full !== '') return new FlockstepError('E_NO_SPACE', `${late}, and ${full}`);
   const roster = context.directory.hostPath(layout.roster(context.roster.run));
-  return new FlockstepError('E_RENDEZVOUS', `${late}, in ${roster}`);
+  return new FlockstepError('E_RENDEZVOUS', `${late}; masters register in ${roster}`);
 };

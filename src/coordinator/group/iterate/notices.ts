@@ -83,8 +83,9 @@ export const otherComputationNotices = (
   if (isOptionNew && longest > 0) {
     const step = chosen.program.step === own.program.step ? 'this' : 'an earlier';
     notices.push(
-      `resuming the computation started by ${step} step function (round ${chosen.state.round}), ` +
-        `not the one at round ${longest}; to resume that one, run its step function without ${OPTION}`,
+      `several stored computations match; resuming the one started by ${step} step function ` +
+        `(round ${chosen.state.round}). To resume the one at round ${longest} instead, ` +
+        `restore the step function that started it and remove ${OPTION}`,
     );
   }
   if (chosen !== records[0])

@@ -47,7 +47,10 @@ export const stateValueFile = ({ value }: State): string | undefined =>
   value !== undefined && 'file' in value ? value.file : undefined;
 
 const superseded = (): FlockstepError =>
-  new FlockstepError('E_EVICTED', 'another member has taken over the stored state');
+  new FlockstepError(
+    'E_EVICTED',
+    'this member can no longer store the state of iterate, because another member has taken over',
+  );
 
 export class StateStore {
   /** The stored states, newest first. Empty only if all of them are damaged. */
@@ -168,7 +171,8 @@ export class StateStore {
     for (const number of [this.number, ...older]) {
       const record = await this.readUnlessDamaged(number);
       const path = directory.hostPath(this.recordPath(number));
-      if (record === null && found.length === 0) notify(`the record ${path} is damaged`);
+      if (record === null && found.length === 0)
+        notify(`the record ${path} is damaged; looking for an earlier stored state`);
       if (record === null) continue;
       if (record.view > view) throw superseded();
       if (record.state.round < (found.at(-1)?.state.round ?? Infinity)) found.push(record);

@@ -147,7 +147,8 @@ const parsePadded = <T>(line: Uint8Array, open: (text: string) => Opened<T>): Op
   const bytes = Buffer.from(line.buffer, line.byteOffset, line.byteLength);
   const end = bytes.lastIndexOf(BRACE) + 1;
   if (end === 0 && bytes.every(isPadding)) return null;
-  if (!isPadded(bytes.subarray(end))) return { ok: false, reason: 'its padding is damaged' };
+  if (!isPadded(bytes.subarray(end)))
+    return { ok: false, reason: 'unexpected bytes follow the record' };
   return open(bytes.toString('utf8', 0, end));
 };
 

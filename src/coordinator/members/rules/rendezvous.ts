@@ -103,19 +103,23 @@ const checkPreviousView = ({ previous, self }: RendezvousSnapshot): RendezvousDe
     return refuse('E_EPOCH', otherEpoch(previous.view.epoch, self.epoch));
   const alive = previous.members.find((entry) => entry.state === 'alive');
   if (alive === undefined) return null;
-  const isAlive = `${describeMember(alive.member)} is alive`;
+  const isAlive = `${describeMember(alive.member)} is still running`;
   const text =
     previous.view.run === self.run
-      ? `run ${self.run} already has its ${previous.view.members.length} masters; ${isAlive}`
-      : `the directory is in use by run ${previous.view.run}; ${isAlive} (use \`flockstep master --join\` to join it)`;
+      ? `run ${self.run} has already started with all of its masters ` +
+        `(${previous.view.members.length}), and ${isAlive}`
+      : `the directory is in use by run ${previous.view.run}, in which ${isAlive}; ` +
+        'to join that run, use `flockstep master --join`';
   return refuse('E_IN_USE', text);
 };
 
 type Key = Pick<Roster, 'clusterKey'>;
 
 const otherKey = (roster: Key, self: Key): string => {
-  if (roster.clusterKey === '') return 'was started without --cluster-key, this one with it';
-  if (self.clusterKey === '') return 'was started with --cluster-key, this one without it';
+  if (roster.clusterKey === '')
+    return 'was started without --cluster-key, but this master was started with it';
+  if (self.clusterKey === '')
+    return 'was started with --cluster-key, but this master was started without it';
   return 'has a different cluster key than this master; use identical key files';
 };
 
@@ -133,7 +137,8 @@ const checkAgreement = (
     if (roster.size !== self.size)
       return refuse(
         'E_RENDEZVOUS',
-        `${describeCandidate(roster)} was started with --size ${roster.size}, this one with ${self.size}`,
+        `${describeCandidate(roster)} was started with --size ${roster.size}, ` +
+          `but this master has --size ${self.size}`,
       );
     const options = differingOptions(roster, self);
     if (options !== null)
@@ -191,7 +196,8 @@ export const decideJoin = ({
   if (requiresRun && view.run !== self.run)
     return refuse(
       'E_IN_USE',
-      `the directory is in use by run ${view.run}; ${describeMember(alive.member)} is alive`,
+      `the directory is in use by run ${view.run}, in which ` +
+        `${describeMember(alive.member)} is still running`,
     );
   const { configuration } = view;
   const options = differingOptions({ configuration, timing: member?.timing ?? self.timing }, self);
@@ -244,7 +250,7 @@ const checkRanks = (
       return refuse(
         'E_IN_USE',
         `two live masters claim rank ${roster.rank} of run ${self.run}: ` +
-          `host ${other.host}, pid ${other.pid} and host ${roster.host}, pid ${roster.pid}`,
+          `pid ${other.pid} on ${other.host} and pid ${roster.pid} on ${roster.host}`,
       );
     byRank.set(roster.rank, roster);
   }
