@@ -127,6 +127,9 @@ const programFact = ({ rpcVersion, program, version, procedure }: Call): Fact =>
   );
 };
 
+const addressText = (address: SlotAddress): string =>
+  `${address.session}, slot ${address.slot}, sequence ${address.sequence}`;
+
 const shortAddress = ({ session, slot, sequence }: SlotAddress): string =>
   `slot ${slot}, sequence ${sequence} of session ${short(session)}`;
 
@@ -138,7 +141,7 @@ export const describeCall = (call: Call, context: InspectContext): Description =
     headline: `${call.from} asks ${call.to} ${requestText(call)} (${where})`,
     facts: [
       fact('job', call.epoch),
-      header && fact('session', header.session),
+      header && fact('session', addressText(header)),
       header &&
         fact(
           'slots in use',
@@ -201,7 +204,8 @@ export const describeReply = (reply: Reply, context: InspectContext): Descriptio
     headline: `${reply.from} to ${reply.to}, ${describeOutcome(reply)}${where}`,
     facts: [
       fact('job', reply.epoch),
-      header && fact('session', `${header.session}${header.dead ? '; closed to new calls' : ''}`),
+      header &&
+        fact('session', `${addressText(header)}${header.dead ? '; closed to new calls' : ''}`),
       header && fact('header', statusName(header.status)),
       header &&
         fact(
