@@ -41,8 +41,8 @@ import type { ResultsDirs } from '../reader/locate.ts';
 import { forEachConcurrently } from '../../base/async/concurrency.ts';
 
 const HAS_FAILED =
-  'the item failed, but files from its last successful attempt are in the way; ' +
-  'move them elsewhere to export the failed attempt';
+  'it failed, and the export directory still holds files from its last successful attempt; ' +
+  'to export the failed attempt, move those files elsewhere';
 const TOO_LONG = 'the path of a file in {out} would be too long; use a shorter export path';
 
 /**

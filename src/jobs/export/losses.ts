@@ -164,12 +164,15 @@ export class ExportLosses {
       await new ContentIndex(job.directory, job.view.epoch).discard();
     const lines = found
       .map(({ name, loss }) =>
-        printable(`${name} is ${loss.state} and was not ${written}: ${loss.reason}`),
+        printable(`the result of ${name} is ${loss.state} and was not ${written}: ${loss.reason}`),
       )
       .toSorted();
     const more = lines.splice(NAMES_SHOWN).length;
     if (more > 0)
-      lines.push(`and ${plural(more, 'more result')}; \`flockstep results\` lists their states`);
+      lines.push(
+        `${plural(more, 'more result')} could not be ${written}; ` +
+          '`flockstep results` shows the state of each result',
+      );
     if (this.hasUnnamed)
       lines.push(
         'use --done --current to skip failed items and items that the last run did not select',

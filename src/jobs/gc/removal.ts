@@ -54,9 +54,7 @@ export interface StorePorts extends JobPorts, Pick<CollectionPorts, 'removeTree'
 const FILES_PER_BIN_CHECK = 256;
 
 const concurrentRunError = (): FlockstepError =>
-  inUse(
-    'stopped removing results because a run or another gc started in the meantime: try again when it has finished',
-  );
+  inUse('gc stopped removing results because a run or another gc started in the meantime');
 
 /**
  * Step 1. Throws E_IN_USE unless the job is idle. Resolves to the current end of the request log,
@@ -67,12 +65,14 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
   checkNoneLive(directory.root, found);
   if ((await StoredSubmission.open(directory))?.isClosed === false)
     throw inUse(
-      'the job is submitted and has not finished: wait for it, or stop it with `flockstep stop`',
+      'gc cannot remove results from a submitted job until it finishes ' +
+        'or is stopped with `flockstep stop`',
     );
   const states = found.ledger?.states ?? [];
   if (hasWaitingRequest(found))
     throw inUse(
-      "a request (such as add or cancel) has not been applied yet: rerun the job's command first",
+      'gc cannot remove results, because a request (such as add or cancel) has not been applied ' +
+        'yet; resume the job to apply it',
     );
   const ended = endedMasters(found);
   const latest = found.views.at(-1)?.view ?? 0;
@@ -88,8 +88,9 @@ export const checkIdle = async (ports: StorePorts, found: Survey): Promise<LogEn
     .find((member) => !ended.has(member.incarnation) && !ports.isMissing(member));
   if (silent !== undefined)
     throw inUse(
-      `the master on ${silent.host} did not exit cleanly and could still store results; ` +
-        'to lock it out, resume the job first (you can stop the run as soon as it has started)',
+      `the master on ${silent.host} did not exit cleanly and could still store results, ` +
+        'so gc cannot safely remove any. To lock that master out, resume the job ' +
+        '(you can stop the run as soon as it starts)',
     );
   const end = await readAt(ports, await listedPosition(directory));
   if (end.state.view > latest) throw concurrentRunError();
@@ -107,7 +108,8 @@ export const checkNoDownstreamReader = async (directory: RealDirectory): Promise
   const reader = olderReaders(realpathSync(directory.root))[0]?.dir ?? submitted[0];
   if (reader !== undefined)
     throw inUse(
-      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, and may need these files`,
+      `the later step ${reader.replace(/\/\.flockstep$/, '')} has not finished, ` +
+        'and may need the files that gc would remove',
     );
 };
 

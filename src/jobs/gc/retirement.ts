@@ -50,8 +50,7 @@ const rootOf = (directory: SharedDirectory): string =>
 export const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
 
 export const checkNoneLive = (root: string, { live }: Survey): void => {
-  if (live.length > 0)
-    throw inUse(`${root} is in use by ${plural(live.length, 'live master')}: stop the run first`);
+  if (live.length > 0) throw inUse(`${root} is in use by ${plural(live.length, 'live master')}`);
 };
 
 const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
@@ -86,8 +85,8 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
     );
   if (committing > 0)
     throw inUse(
-      `${plural(committing, 'result')} in ${root} must still be saved to the output directory: ` +
-        `resume the job first, then stop it if you do not want it to finish`,
+      `cannot retire the job in ${root}, because ${plural(committing, 'result')} must still be ` +
+        'saved to the output directory; resume the job first (you need not let it finish)',
     );
 };
 
@@ -106,7 +105,10 @@ export const planFence = (
   const retirement = retirementAfter(found.job.view, random.hex(16));
   const held = found.ledger?.held ?? [];
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
-  const conflictError = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
+  const conflictError = inUse(
+    `cannot retire the job, because a run or another gc changed ${rootOf(directory)} ` +
+      'in the meantime',
+  );
   const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
     if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
       throw conflictError;

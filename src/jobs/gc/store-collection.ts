@@ -170,7 +170,8 @@ export class StoreCollection {
     });
     if (stage !== undefined)
       throw inUse(
-        `another job may be running in ${output.root}: if it has finished, remove ${output.hostPath(STAGE_DIRECTORY)}`,
+        `gc cannot remove results, because another job may be running in ${output.root}. ` +
+          `If that job has finished, remove ${output.hostPath(STAGE_DIRECTORY)} and try again`,
       );
     // Whether `--dir` has placed a coordination directory outside this output directory: either
     // this job's, or that of the last run here, which then left a file that points to it.

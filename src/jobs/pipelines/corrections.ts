@@ -104,7 +104,7 @@ export class Corrections {
         printable(
           `this step keeps its results for ${namesText(names)}, because the only changes are in columns that ` +
             `its command does not use: ${namesText(columns)}; ` +
-            'if a program reads them from environment variables, pass --rerun all',
+            'if the command reads those columns from environment variables, pass --rerun all',
         ),
       );
     }

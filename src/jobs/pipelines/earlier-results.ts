@@ -291,7 +291,7 @@ export class EarlierResults {
     if (isCut(record.stdout) && !this.hasWarnedOfCut) {
       this.hasWarnedOfCut = true;
       this.warn(
-        `${name} stored only part of the standard output of ${row.name}, ` +
+        `the earlier step ${name} stored only part of the standard output of ${row.name}, ` +
           `so this step does not receive that output; if it is needed, ${REMEDY_FOR_CUT}`,
       );
     }
@@ -328,7 +328,8 @@ export class EarlierResults {
     if (list !== null) return list;
     throw new FlockstepError(
       'E_RECORD',
-      `cannot read the list of missing items in step ${name}; run that step again`,
+      `the earlier step ${name} has a missing or damaged record of which items lack results; ` +
+        'run that step again',
     );
   }
 

@@ -268,8 +268,8 @@ export class InputDirectories {
       this.hasWarned = true;
       this.warn(
         `this step modified ${printable(escapeRawBytes(path))}, a result of ${job.name}, ` +
-          'in place, so --rerun changed will repeat both steps every time; ' +
-          'write to another path, or run both programs in one step',
+          'in place, so --rerun changed will repeat both steps every time. To avoid this, ' +
+          'make the command write to another path, or run both commands in one step',
       );
     };
   }

@@ -87,7 +87,10 @@ const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessa
           : advice.map((each) => `${purposeText(each, count)}: ${line.commandFor(each)}`),
       })),
     ...otherLists.map((list) =>
-      update(`${list} has changed since the last run, so items may be missing or no longer wanted`),
+      update(
+        `${list} has changed since the last run, ` +
+          'so the job may lack new items or still include removed ones',
+      ),
     ),
     ...(mustSelect
       ? [
@@ -126,10 +129,10 @@ const messagesOfEarlier = async (plan: JobPlan): Promise<PlanMessage[]> => {
     })),
     ...plan.unreadable.map((text) => plain('outdated', text)),
     ...doubtsTexts({ doubted, unlisted: [], gone: [] }, `the command line that ran ${name}`).map(
-      (text) => plain('doubt', `the results of ${step} are ${text}`),
+      (text) => plain('doubt', `in ${step}, a path is ${text}`),
     ),
     ...doubtsTexts({ doubted: [], unlisted: [], gone }).map((text) =>
-      plain('doubt', `${step} read a path that is now ${text}`),
+      plain('doubt', `in ${step}, flockstep ${text}`),
     ),
   ];
 };

@@ -219,7 +219,7 @@ const openShared = async (
     accessSync(path, constants.R_OK);
   } catch (error) {
     ignoreFailure(error);
-    refuseUsage(`${option}: cannot be read: ${errnoOf(error)}`);
+    refuseUsage(`${option}: cannot read this path (${errnoOf(error)})`);
   }
   const job = status.isDirectory() && holdsJob(given) ? earlierJobAt(given, given) : null;
   if (job !== null && isUnnamed(name))
@@ -287,8 +287,8 @@ export const continuedStep = async (dir: string): Promise<ResolvedStep | null> =
   if (record === null) return null;
   if ((record.with ?? record.multiplies) !== undefined)
     refuseUsage(
-      'input options are required because the last run used --with, or combined --from with values: ' +
-        'pass the input options of that run',
+      'input options are required because the last run either used --with or combined --from ' +
+        'with other inputs; pass the same input options as last time',
     );
   return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };

@@ -140,7 +140,8 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (latest === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.views)} contains no membership records: nothing was ever started here`,
+      `${directory.hostPath(layout.views)} contains no membership records, ` +
+        'so there is no job to verify',
     );
   const chain = auditViews(latest, (path) => readRecordOrReason(directory, path, VIEW));
   const findings: InspectionFinding[] = [...chain.findings];
@@ -148,18 +149,20 @@ function* auditSteps({ directory, output }: AuditSources): Steps<Audit> {
   if (epoch === undefined && findings.length === 0)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${directory.hostPath(layout.view(latest))}: the job was retired`,
+      `the job was retired, according to ${directory.hostPath(layout.view(latest))}`,
       {
         details: {
           remedy:
-            'Its records are gone; to check any remaining results, run verify --contents on its output directory.',
+            'Its records are gone. To check any remaining results, run ' +
+            '`flockstep verify --contents` on its output directory.',
         },
       },
     );
   if (epoch === undefined)
     throw new FlockstepError(
       'E_RECORD',
-      `${directory.hostPath(layout.view(latest))}: none of the membership records can be read`,
+      `cannot verify the job, because none of its membership records can be read ` +
+        `(the latest is ${directory.hostPath(layout.view(latest))})`,
     );
   const evidence = evidenceOf(directory, epoch);
   findings.push(...evidence.findings, ...evidenceMemberFindings(evidence.records, chain.views));
@@ -286,7 +289,7 @@ function* auditLedger(
   if (job === null || typeof job === 'string') {
     // A directory that only `qualify` has used has no job record.
     if (job !== null || shardNames.length > 0)
-      findings.push({ path, text: job ?? 'is missing, though there is a ledger' });
+      findings.push({ path, text: job ?? 'is missing, though the job has a ledger' });
     return { states, findings };
   }
   if (job.epoch !== epoch)
@@ -529,7 +532,7 @@ const resultFindings = (
   if (result === null) return [];
   if (typeof result === 'string') {
     if (stateFor(states, item)?.phase !== 'committing') return [{ path, text: result }];
-    const text = `${result}; no master has finished writing it, so the next run will complete it`;
+    const text = `${result}; this result was only partly saved, and the next run will complete it`;
     return [{ path, text, isUnfinished: true }];
   }
   if (result.epoch !== known.epoch)

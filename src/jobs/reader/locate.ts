@@ -225,7 +225,7 @@ export const locateJob = (typed: string | undefined, named: NamedDirs = {}): Job
   const dirs = fromFlags(typed, flags);
   if (flags.dir === undefined || isSame(typed, dirs.dir)) return dirs;
   if (isSame(typed, dirs.output)) return { ...dirs, isDirNamed: false };
-  named.warn?.(`${typed} is ignored: using the job in ${flags.dir} (--dir)`);
+  named.warn?.(`the argument '${typed}' is ignored, because --dir selects the job in ${flags.dir}`);
   return dirs;
 };
 
@@ -243,8 +243,9 @@ export const changeableDirs = (dirs: JobDirs): JobDirs => {
   if (original !== undefined)
     throw new FlockstepError(
       'E_DIRECTORY',
-      `${output} seems to be a copy: it refers to the job in ${dir}, whose output is ${original}; ` +
-        'pass both --dir and --output to specify which job to change',
+      `${output} seems to be a copy: it refers to the job in ${dir}, ` +
+        `whose output directory is ${original}. ` +
+        'Pass both --dir and --output to specify which job to change',
     );
   const owner = coordinationOf(output);
   if (!isDirNamed || isSame(owner, dir)) return dirs;

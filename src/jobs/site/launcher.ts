@@ -240,7 +240,8 @@ const batchRun = (environment: Environment): string | null => {
 type Answer = Placement | { readonly refusal: Reason };
 
 const refuse = (launcher: Launcher, what: string): Answer => ({
-  refusal: (flag) => `the environment of ${launcher.name} is incomplete: ${what}; pass ${flag}`,
+  refusal: (flag) =>
+    `cannot get the rank and process count from ${launcher.name}, because ${what}; pass ${flag}`,
 });
 
 const firstSet = (environment: Environment, names: readonly string[]): string | undefined =>
@@ -347,10 +348,12 @@ export const placementOf = (inherited: Environment): Launched => {
     }
     if (chosen === null) chosen = answer;
     else if (contradicts(chosen, answer, launcher.isBatchSystem === true)) {
-      const what = `${describe(chosen)}, but ${describe(answer)}: one launcher's variables come from an enclosing job`;
+      const what = `${describe(chosen)}, but ${describe(answer)}`;
       return {
         kind: 'refused',
-        reason: (flag) => `${what}; unset them, or pass ${flag}`,
+        reason: (flag) =>
+          `${what}. One launcher's environment variables were inherited from an enclosing job; ` +
+          `unset them, or pass ${flag}`,
         run: job,
       };
     } else hasOwnShare ||= isStartedBySrun(chosen, answer, environment);

@@ -28,7 +28,7 @@ const findMissingPart = (directory: RealDirectory): string | null => {
   });
   if (epochs.length === 0) return null;
   const latest = latestViewNumber(list(layout.views));
-  if (latest === 0) return 'views';
+  if (latest === 0) return 'membership records';
   const view = readRecordOnce(directory, layout.view(latest), VIEW);
   if (!view.ok || view.value.members.length === 0 || !epochs.includes(view.value.epoch))
     return null;

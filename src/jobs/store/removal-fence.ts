@@ -48,8 +48,8 @@ export const endRemoval = async (
   }
   throw new FlockstepError(
     'E_IN_USE',
-    `${output.hostPath(bin)} cannot be removed: gc still uses it, or a program has a deleted file open in it ` +
-      '(run lsof +D on this directory to find the program)',
+    `cannot remove ${output.hostPath(bin)}: either gc is still using it, or a program has a ` +
+      'deleted file open in it (to find that program, run `lsof +D` on the directory)',
   );
 };
 

@@ -264,12 +264,14 @@ export class Agent {
     if (request.type === 'hello') return this.greet(request);
     if (this.state === 'new') refuseUsage('the first line must be a hello request');
     if (request.type === 'serve' || request.type === 'join') {
-      if (this.state !== 'greeted') refuseUsage(`${request.type} is not allowed after join`);
+      if (this.state !== 'greeted')
+        refuseUsage(`the '${request.type}' request is not allowed after 'join'`);
       if (request.type === 'join') this.join();
       else this.served.declare(request);
       return;
     }
-    if (this.state !== 'running') refuseUsage(`${request.type} is not allowed before join`);
+    if (this.state !== 'running')
+      refuseUsage(`the '${request.type}' request is not allowed before 'join'`);
     // Record that the program is active, so that it is not considered idle. Operations between
     // members are skipped here, because `Group` decides which of them count as activity. For
     // example, a receive that the program gives up on does not.
@@ -314,7 +316,7 @@ export class Agent {
   }
 
   private greet(hello: AgentRequestOf<'hello'>): void {
-    if (this.state !== 'new') refuseUsage('hello was already sent');
+    if (this.state !== 'new') refuseUsage("the 'hello' request was already sent");
     this.state = 'greeted';
     this.hello = hello;
     const { send, version, pid } = this.world;
@@ -572,7 +574,10 @@ export class Agent {
     this.maps.close();
     this.lifetime.end();
     const error = this.failed
-      ? { code: 'E_USAGE', message: `${BAD_LINES_MAX} lines were not valid requests` }
+      ? {
+          code: 'E_USAGE',
+          message: `the agent exited after ${BAD_LINES_MAX} invalid request lines`,
+        }
       : outcome.error;
     const exitCode = this.failed ? 2 : outcome.exitCode;
     const report = this.world.reportOf?.(outcome) ?? null;

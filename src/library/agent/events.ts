@@ -77,7 +77,10 @@ export const messageOfEvent = (
     case 'attempt-failed':
       return notice(event.kind, `${event.name ?? event.item}: ${event.reason}`);
     case 'resting':
-      return notice(event.kind, `${event.failures} items in a row failed here: ${event.reason}`);
+      return notice(
+        event.kind,
+        `${event.failures} items in a row failed on this member: ${event.reason}`,
+      );
     case 'outage':
     case 'recovered':
     case 'imported':

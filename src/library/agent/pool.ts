@@ -112,7 +112,8 @@ export class ClientPool implements WorkerPool {
     const open = held.length + this.claimsOf(PLAIN);
     if (open + count > this.size)
       refuseUsage(
-        `cannot claim ${count} more: the limit is ${this.size} (--workers), with ${open} already held or requested`,
+        `cannot claim ${count} more ${count === 1 ? 'item' : 'items'}: this member already holds ` +
+          `or has requested ${open}, and its limit is ${this.size} (--workers)`,
       );
     this.claimAmong(PLAIN, count);
   }

@@ -73,7 +73,7 @@ export const auditViews = (
       const earlier = lastViews.get(incarnation);
       // A dropped master always rejoins with a new incarnation (master ID).
       if (earlier !== undefined && earlier < number - 1)
-        report(`lists master ${incarnation}, which left after view ${earlier}`);
+        report(`lists master ${incarnation} as a member, though it left after view ${earlier}`);
       lastViews.set(incarnation, number);
     }
     views.set(number, view);
@@ -91,7 +91,10 @@ const checkTransactionView = (
   if (view === undefined) return `belongs to view ${transaction.view}, which cannot be read`;
   const members = view.members.map(({ incarnation }) => incarnation);
   if (!members.includes(transaction.incarnation) && !needsNoMember(transaction))
-    return `was written by ${transaction.incarnation}, which is not a member of view ${transaction.view}`;
+    return (
+      `was written by master ${transaction.incarnation}, ` +
+      `which is not a member of view ${transaction.view}`
+    );
   const [first] = transaction.operations;
   if (first?.kind !== 'view') return null;
   const isSame =
@@ -204,10 +207,10 @@ export const validateResult = (
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },
 ): string | null => {
   const { item, state, sha256 } = known;
-  if (result.item !== item) return `belongs to item ${result.item}`;
+  if (result.item !== item) return `belongs to item ${result.item} instead of item ${item}`;
   if (state === undefined) return 'is a stored result, but its item is not in the ledger';
   if (state.record === '')
-    return `is a stored result, but the ledger records its item as ${state.phase} without a result`;
+    return `is a stored result, but the ledger records none for its item (state: ${state.phase})`;
   if (state.record !== sha256) return `is not the result recorded in the ledger`;
   if (result.token !== state.grants)
     return `has token ${result.token}, but the ledger records token ${state.grants}`;

@@ -41,7 +41,7 @@ const textOf = (value: unknown, where: string): string =>
 const lineOfValue = (value: unknown, at: number): string => {
   const text = textOf(value, `values[${at}]`);
   if (text === '' || text.includes('\0'))
-    refuseUsage(`values[${at}] is empty, or has a NUL character`);
+    refuseUsage(`values[${at}] must not be empty or contain a NUL character`);
   return `${text}\0`;
 };
 
