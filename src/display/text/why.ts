@@ -145,7 +145,7 @@ const failureOf = (
 ): CauseText | null => {
   if (failedProof === undefined && exception !== undefined)
     return {
-      text: `In iterate, ${exception}.`,
+      text: `The computation failed in \`iterate\`: ${exception}.`,
       remedy:
         'Fix the cause and run the program again. To keep completed rounds after editing the step, ' +
         'pass compareCode: false (in Python, compare_code=False).',
@@ -169,18 +169,19 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
   const hostOf = (rank: number): string => masters[rank]?.host ?? '?';
   const each = clients.map(({ rank, ms, beforeMs }) => {
     const before = beforeMs === null ? '' : `, previously ${beforeMs} ms`;
-    return `${hostOf(rank)} (master ${rank}) ${ms} ms${before}`;
+    return `${ms} ms on ${hostOf(rank)} (master ${rank}${before})`;
   });
   const hosts = [
     ...new Set([...clients.map(({ rank }) => rank), ...(areAll ? [0] : [])].map(hostOf)),
   ];
   return {
     text: compact([
-      `${clients.length === 1 ? 'A client is' : 'Clients are'} slow to see what others write.`,
-      `In the last proof of the lock, confirming a write took: ${someOf(each)}.`,
+      `${clients.length === 1 ? 'A client is' : 'Some clients are'} ` +
+        'slow to see files that others write.',
+      `In the last proof of the lock, confirming a write took ${someOf(each)}.`,
       areAll &&
         `Master 0 on ${hostOf(0)} took these measurements, so the delay may be on that host or the file server.`,
-      `Saving results is delayed if a lock proof renewal takes more than ${seconds(deadlineMs)}.`,
+      `If renewing the proof takes more than ${seconds(deadlineMs)}, results are saved late.`,
     ]).join(' '),
     remedy: `Check the load, the network and the mount of ${someOf(hosts)}.`,
   };
@@ -238,7 +239,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy:
       failed === 0
         ? ''
-        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why; --retry-failed runs them again.`,
+        : `${command(lacksLogs ? 'results' : 'logs', '--failed', ...typed)} shows why. ` +
+          'To rerun the failed items, repeat the run with --retry-failed.',
   }),
   'disk-full': ({ path, said }) => ({
     text: [
@@ -346,8 +348,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'failing-host': ({ master, isOnly }) => ({
     text: [
       `All commands of master ${master.rank} on ${master.host} fail immediately`,
-      master.lastFailure === null ? '.' : `, the last one with ${master.lastFailure}.`,
-      isOnly ? ' Other masters are succeeding and take over its items.' : '',
+      master.lastFailure === null ? '.' : `. The last failure was: ${master.lastFailure}.`,
+      isOnly ? ' Commands succeed on other masters, which take over its items.' : '',
     ].join(''),
     remedy: `Check that the program and its dependencies are installed on ${master.host}.`,
   }),
@@ -367,7 +369,9 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   'long-item': ({ item, others, usualMs }, { typed }) => ({
     text: compact([
       `The job is waiting for ${item.name}` +
-        (others === 0 ? ', the last item:' : ` and ${plural(others, 'other item')}:`),
+        (others === 0
+          ? ', the last item:'
+          : ` and ${plural(others, 'other item')}. For ${item.name},`),
       `the command has run for ${seconds(item.runsMs)} on ${item.host} (master ${item.rank}).`,
       usualMs !== null &&
         `Half of the finished items took less than ${seconds(Math.max(usualMs, 100))}.`,
@@ -378,13 +382,13 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'retry-delay': ({ item: { name, word, reason, delayMs, leftMs }, count }, { typed }) => ({
     text:
-      `The job is waiting to try ${plural(count, 'item')} again (--retry-delay): ` +
-      `${name} failed (${reason}) and waits ${seconds(delayMs)}` +
+      `The job is waiting to retry ${plural(count, 'item')} (--retry-delay). ` +
+      `Item ${name} failed (${reason}). Its retry delay is ${seconds(delayMs)}` +
       (leftMs === null
         ? '.'
         : leftMs === 0
-          ? '; the delay has elapsed, so it starts when a worker is free.'
-          : `, of which ${seconds(leftMs)} are left.`),
+          ? ' and has elapsed, so it will start when a worker is free.'
+          : `, with ${seconds(leftMs)} left.`),
     remedy: `${command('logs', ...typed, word)} shows what it printed.`,
   }),
   outage: ({ latest, count }) => ({
@@ -392,7 +396,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
     remedy: count > 1 ? `\`flockstep report\` lists all ${count} outages.` : '',
   }),
   'slow-files': ({ readMs }, { dir }) => ({
-    text: `The file system is slow: a small read takes ${readMs.toFixed(0)} ms from here (measured).`,
+    text: `The file system is slow: a small read took ${readMs.toFixed(0)} ms on this host.`,
     remedy: `Run ${command('doctor', dir)} for detailed measurements and suggested fixes.`,
   }),
   'no-new-files': ({ done }) => ({
@@ -400,19 +404,24 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
       `The job is waiting for new files (--watch): ` +
       (done === 0
         ? 'none have arrived yet.'
-        : `the ${plural(done, 'item')} so far ${done === 1 ? 'has' : 'have'} finished.`),
+        : `the ${plural(done, 'item')} found so far ${done === 1 ? 'has' : 'have'} finished.`),
     remedy:
-      'Add files to the input directory, or stop the job with TERM; --watch-idle stops it automatically.',
+      'Add files to the input directory, or stop the job with SIGTERM. ' +
+      'To make a job stop when no new files arrive, use --watch-idle.',
   }),
   'waits-for-inputs': ({ items }) => ({
     text:
-      `The job is waiting for inputs: the masters are still looking for them, and ` +
-      `${items === 0 ? 'have found none' : `the ${plural(items, 'item')} so far have finished`}.`,
+      'The job is waiting for inputs: the masters are still looking for them. ' +
+      (items === 0
+        ? 'They have found none so far.'
+        : `The ${plural(items, 'item')} found so far ${items === 1 ? 'has' : 'have'} finished.`),
     remedy:
       'If the inputs are piped to standard input, the job waits until the writing program closes the pipe.',
   }),
   paused: ({ running }, { typed }) => ({
-    text: `The job is paused, so no command starts${running === 0 ? '' : `; ${running} still running`}.`,
+    text:
+      'The job is paused, so no new commands will start.' +
+      (running === 0 ? '' : ` It is still running ${plural(running, 'command')}.`),
     remedy: `${command('resume', ...typed)} resumes it.`,
   }),
   ending: ({ stop }, { typed }) =>
@@ -424,7 +433,9 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
           remedy: '',
         }
       : {
-          text: `The job is stopping, so no command starts; ${stop.running} still running.`,
+          text:
+            'The job is stopping, so no new commands will start.' +
+            (stop.running === 0 ? '' : ` It is still running ${plural(stop.running, 'command')}.`),
           remedy: `${command('stop', '--now', ...typed)} terminates running commands.`,
         },
   'goes-well': ({ left, running, perMinute, leftMs, isYoung }) => ({
@@ -434,7 +445,8 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
         ? isYoung
           ? 'It is too early to estimate the time left.'
           : 'No item has finished recently, so the time left is not known.'
-        : `${perMinute.toFixed(perMinute < 10 ? 1 : 0)} items finish per minute: ${leftText(leftMs)}.`,
+        : `At ${perMinute.toFixed(perMinute < 10 ? 1 : 0)} items per minute, ` +
+          `it has ${leftText(leftMs)}.`,
     ].join(' '),
     remedy: '',
   }),

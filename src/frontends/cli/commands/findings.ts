@@ -57,7 +57,10 @@ const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs):
   const found = bugs.filter(({ id }) => typed !== '' && id.startsWith(typed.toLowerCase()));
   const ids = found.slice(0, IDS_NAMED).map(({ id }) => id);
   if (found.length > 1)
-    refuseUsage(`${typed} matches ${found.length} ids, such as ${ids.join(', ')}`);
+    refuseUsage(
+      `${JSON.stringify(typed)} matches ${found.length} bugs, such as ${ids.join(', ')}; ` +
+        'specify more of the id',
+    );
   return found[0] ?? refuseUsage(`the job in ${output} has no bug ${JSON.stringify(typed)}`);
 };
 
@@ -100,7 +103,7 @@ const withReport = (bug: ListedBug): ListedBug => {
     return bug.report === null ? bug : { ...bug, reportText: readFileSync(bug.report, 'utf8') };
   } catch (error) {
     ignoreFailure(error);
-    printWarning(`${bug.report} cannot be read: ${errnoOf(error)}`);
+    printWarning(`the bug report ${bug.report} cannot be read: ${errnoOf(error)}`);
     return bug;
   }
 };
@@ -109,7 +112,8 @@ const warnOfMissing = (build: CoverageBuild | null): void => {
   const [path] = build === null ? [] : missingPathsOf(build);
   if (path !== undefined)
     printWarning(
-      `${path} does not exist on this host; if it has moved, resume the job with its new path`,
+      `${path} does not exist on this host, so the command that reproduces the bug may fail. ` +
+        'If it has moved, resume the job with its new path',
     );
 };
 

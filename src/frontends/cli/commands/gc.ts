@@ -48,8 +48,8 @@ const collectWithoutRoom = async (
     const logs = ports.directory.hostPath(`${layout.epochs}/*/logs`);
     throw new FlockstepError(
       'E_NO_SPACE',
-      'the disk or quota is full, but gc needs room for up to five small files before it can continue: ' +
-        `remove some other files, such as ${logs}, and run gc again`,
+      'the disk or quota is full, and gc needs room for up to five small files. ' +
+        `You can make room by removing the logs in ${logs}`,
       { cause: error },
     );
   });
@@ -66,7 +66,8 @@ export const gc = async (parsed: Parsed): Promise<number> => {
   const isOutputNamed = !dirs.isDirNamed && dirs.output !== null;
   if ((replaced || files) && !isOutputNamed)
     refuseUsage(
-      '--replaced and --files remove results, so they require the output directory of the job',
+      '--replaced and --files remove results, so specify the job by its output directory ' +
+        'instead of its coordination directory',
     );
   if (replaced || files) await throwIfPurged(dirs.dir);
   const directory = isDry ? openCoordinationForReading(dirs.dir) : await openForWriting(dirs);

@@ -46,17 +46,17 @@ const parseLeasesRequest = (parsed: Parsed): Request => {
   const [action = '', ...words] = operands;
   if (action !== 'list' && action !== 'release')
     refuseUsage(
-      `leases needs list or release as its first argument, not ${JSON.stringify(action)}`,
+      `the first argument of leases must be "list" or "release", not ${JSON.stringify(action)}`,
     );
   const { master, all = false } = values;
   if (words.includes('')) refuseUsage('the item argument is empty');
   if (action === 'list' && (all || values.yes === true))
-    refuseUsage('--all and --yes apply only to leases release');
+    refuseUsage('--all and --yes apply only to `leases release`');
   const { dirs, rest } = locateAmong(words, namedDirs(parsed));
   const [item] = rest;
   const ways = [item !== undefined, master !== undefined, all].filter(Boolean).length;
   if (action === 'release' && ways !== 1)
-    refuseUsage('leases release needs one of: an item, --master R, --all');
+    refuseUsage('`leases release` needs exactly one of an item, --master R or --all');
   return { action, dir: dirs.dir, item, master, isDry: values.yes !== true };
 };
 
@@ -90,7 +90,7 @@ const selectLeases = (
   if (first === undefined)
     throw new FlockstepError(
       'E_RELEASE',
-      `item ${any.item} is ${any.state.phase}: nobody holds a lease on it`,
+      `item ${any.item} has no lease to release: its state is "${any.state.phase}"`,
     );
   if (held.length > 1)
     refuseUsage(`${plural(held.length, 'leased item')} match ${quoted}; use a longer name or id`);
@@ -165,14 +165,16 @@ const lineOf = (lease: Lease): string => {
   const { item, name, token, attempts, phase, master, incarnation, since, outcome } = lease;
   const holder =
     master === null
-      ? `${incarnation.slice(0, 8)} (expired: this master is no longer in the run)`
+      ? 'a master that is no longer in the run ' +
+        `(id ${incarnation.slice(0, 8)}; the lease has expired)`
       : `master ${master.rank} (host ${master.host}, pid ${master.pid}, ${livenessText(lease)})`;
   const granted =
     since === null
-      ? 'an earlier transaction'
-      : `view ${since.view}, transaction ${since.transaction}`;
+      ? 'an earlier ledger transaction'
+      : `ledger transaction ${since.transaction} of view ${since.view}`;
   return [
-    `  ${item.slice(0, 12)} ${name ?? '(adopted)'}: ${phase} by ${holder}`,
+    `  ${item.slice(0, 12)} ${name ?? '(unnamed)'}: ` +
+      `${phase === 'committing' ? 'result committed' : phase} by ${holder}`,
     `token ${token}, attempt ${attempts}, since ${granted}${outcome === null ? '' : `: ${OUTCOMES[outcome]}`}`,
   ].join(', ');
 };
@@ -180,21 +182,21 @@ const lineOf = (lease: Lease): string => {
 const OUTCOMES: Readonly<Record<NonNullable<Lease['outcome']>, string>> = {
   releasable: 'would be released',
   released: 'released',
-  decided: 'not released, its result is committed',
-  moved: 'not released, its state changed in the meantime',
+  decided: 'not released, because its result is already committed',
+  moved: 'not released, because its state changed in the meantime',
 };
 
 const textOf = (record: Leases): string => {
   const { action, dryRun, leases, leasesCount, epoch, view } = record;
   const count = (outcome: Lease['outcome']): number =>
     leases.filter((lease) => lease.outcome === outcome).length;
-  const job = `job ${epoch.slice(0, 12)}, view ${view}`;
+  const job = `job ${epoch.slice(0, 12)} (view ${view})`;
   const head =
     action === 'list'
-      ? `${plural(leasesCount, 'lease')}: ${job}`
+      ? `${plural(leasesCount, 'lease')} in ${job}`
       : dryRun
-        ? `${plural(count('releasable'), 'lease')} to release (${job}); pass --yes to proceed`
-        : `${plural(count('released'), 'lease')} of ${leasesCount} released: ${job}`;
+        ? `${plural(count('releasable'), 'lease')} to release in ${job}; pass --yes to proceed`
+        : `released ${count('released')} of ${plural(leasesCount, 'lease')} in ${job}`;
   const more = leasesCount - LEASES_SHOWN;
   const shown = leases.slice(0, LEASES_SHOWN).map(lineOf);
   return [`flockstep: ${head}`, ...shown, ...(more > 0 ? [`  and ${more} more`] : []), ''].join(

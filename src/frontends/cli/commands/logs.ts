@@ -80,7 +80,11 @@ const lastLoggedEpoch = (dir: string): string | undefined => {
 const epochOf = async (dir: string, wanted: string | undefined): Promise<string> => {
   if (wanted !== undefined) {
     if (listSortedNames(join(dir, layout.epochs)).includes(wanted)) return wanted;
-    throw new FlockstepError('E_EPOCH', `${dir} has no job ${wanted.slice(0, 12)}…`);
+    throw new FlockstepError(
+      'E_EPOCH',
+      `no job with epoch ${wanted.slice(0, 12)}… exists in ${dir}`,
+      { details: { remedy: 'Omit --epoch to see the logs of the current job.' } },
+    );
   }
   try {
     return (await openJob(dir, 'logs')).view.epoch;
@@ -347,7 +351,7 @@ const queryFailures = (job: Job): LogQuery => {
     nothing:
       first === undefined
         ? `no item has failed${isAnySetAside ? ' among the inputs of the last run' : ''}`
-        : `no command ran for the failed items: ${printable(why)}`,
+        : `no command ran for the failed items, so they have no logs (${printable(why)})`,
     remark:
       failed.length > FAILURES_SHOWN
         ? `showing the last ${FAILURES_SHOWN} of ${failed.length} failed items; ` +
@@ -388,8 +392,8 @@ const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const found = file === null || job.states === null ? named : findItems(job.states, file);
   const quoted = JSON.stringify(printable(query));
   const nothing =
-    `no command ran for ${quoted}: ` +
-    `specify an item's name, the last part of its name, its id, its position (#N) or the path of its input`;
+    `no command ran for ${quoted}. Specify an item by its name, the last part of its name, ` +
+    'its id, its position (#N) or the path of its input';
   const [item, ...more] = found;
   if (item === undefined) {
     const isSpecific = file !== null || !/^[0-9a-f]*$/.test(query) || isIdPrefix(query);
@@ -490,7 +494,8 @@ export const logs = async (parsed: Parsed): Promise<number> => {
     refuseUsage(
       isFailures
         ? `${JSON.stringify(query)} does not contain a job: --failed takes a job directory, not an item`
-        : `no item given for ${dirs.output ?? dirs.dir}; specify one, or use --failed`,
+        : `specify an item of the job in ${dirs.output ?? dirs.dir}, ` +
+            'or use --failed to see the logs of failed items',
     );
   if (values.follow === true && (isFailures || values.json === true || values.epoch !== undefined))
     refuseUsage('--follow cannot be used with --failed, --json or --epoch');
@@ -504,7 +509,7 @@ export const logs = async (parsed: Parsed): Promise<number> => {
   const print = values.json === true ? printAsJson(epoch, entries) : printAsText(entries);
   const { items, damaged, incomplete = 0 } = await print;
   const remarks = [
-    damaged > 0 ? `${plural(damaged, 'damaged line')} skipped` : '',
+    damaged > 0 ? `skipped ${plural(damaged, 'damaged line')} in the job's logs` : '',
     incomplete > 0
       ? `the end of ${plural(incomplete, 'output stream')} is missing: a stored output file was removed or is damaged`
       : '',

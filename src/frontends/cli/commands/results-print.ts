@@ -156,7 +156,8 @@ class StoredOutputs {
    */
   async conclude(): Promise<boolean> {
     const { losses, unread, unlogged } = this;
-    if (unlogged > 0) printWarning(`stderr is incomplete for ${plural(unlogged, 'item')}`);
+    if (unlogged > 0)
+      printWarning(`the logs are missing some or all of the stderr of ${plural(unlogged, 'item')}`);
     const lines = await losses.conclude('printed');
     if (unread > 0)
       lines.push(

@@ -80,8 +80,10 @@ const reportNonCurrent = async (chosen: Chosen): Promise<void> => {
   const count = countOf(chosen, ({ current }) => !current);
   if (count > 0)
     await printNotice(
-      `${count} of these ${count === 1 ? 'is' : 'are'} not among the inputs of the last run ` +
-        `(see the "current" column); use --current to hide such rows`,
+      `${count} of these results ${count === 1 ? 'is' : 'are'} ` +
+        `for ${count === 1 ? 'an input' : 'inputs'} ` +
+        'that the last run did not include ' +
+        `(see the "current" column); use --current to hide ${count === 1 ? 'it' : 'them'}`,
     );
 };
 
@@ -144,8 +146,8 @@ const warnOfUnrecorded = (
       printWarning(`--${name} has no effect because the job's ledger is missing`);
   if (!knowsCurrent && marks.superseded.length > 0)
     printWarning(
-      'some inputs have results for more than one version; using the most recent result, ' +
-        'because the ledger, which records the current version, is missing',
+      "some inputs have several results, and the job's ledger, which records the current one, " +
+        'is missing; showing the most recent result of each',
     );
   return gap !== null;
 };
@@ -165,7 +167,8 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
   const why =
     left === 0
       ? 'it has not listed all its inputs'
-      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; use --all to list the rest`;
+      : `${isIncomplete ? 'at least ' : ''}${plural(left, 'item')} left; ` +
+        'use --all to list unfinished items too';
   await printNotice(`the job is unfinished: ${why}`);
 };
 
@@ -208,7 +211,7 @@ const warnOfUnreadFields = (
       `${plural(countOf(found, hasUnreadFields), 'item')}, such as ${first.name ?? first.item}: ` +
       (isMissing
         ? 'its result is missing from the output directory'
-        : 'the last line is not valid JSON, or too long'),
+        : 'the last line of its output is too long or is not valid JSON'),
   );
 };
 

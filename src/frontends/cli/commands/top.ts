@@ -165,7 +165,7 @@ class Top {
     this.toCancel = entry?.isRunning === true ? entry.item : null;
     this.notice =
       this.toCancel === null
-        ? 'choose a host first: c cancels its slowest item'
+        ? 'choose a host first, then press c to cancel its slowest item'
         : `cancel ${entry?.name}? Press y to confirm`;
   }
 

@@ -53,26 +53,27 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   const more = record.findingsCount - shown.length;
   const checked = [
     plural(views, 'view'),
-    `${plural(evidence, 'evidence record')} (${verified} verified${failed})`,
-    plural(transactions, 'transaction'),
+    `${plural(evidence, 'lock proof')} (${verified} verified${failed})`,
+    plural(transactions, 'ledger transaction'),
     plural(items, 'item'),
     ...(coverage === undefined ? [] : [plural(coverage, 'coverage record')]),
-    results === null ? 'results not checked' : plural(results, 'result'),
+    results === null ? 'but not the results' : plural(results, 'result'),
     ...(record.contents === undefined ? [] : [plural(record.contents, 'stored file')]),
   ].join(', ');
   const intact =
     lastProofError === undefined
       ? 'all checks passed'
-      : 'the records are intact, but a proof failed';
+      : 'the records are intact, but a lock proof failed';
   const conclusion =
     record.findingsCount === 0 ? intact : `${plural(record.findingsCount, 'problem')} found`;
   return [
-    `flockstep: ${conclusion}: job ${record.epoch.slice(0, 12)}, ${checked}`,
+    `flockstep: ${conclusion} in job ${record.epoch.slice(0, 12)}`,
     ...(lastProofError === undefined
       ? []
       : [`  the last proof of the lock failed: ${printable(lastProofError)}`]),
     ...shown.map(({ root, path, text }) => `  ${roots[root] ?? root}/${path}: ${text}`),
     ...(more > 0 ? [`  and ${more} more`] : []),
+    `Checked ${checked}`,
     '',
   ].join('\n');
 };
@@ -135,12 +136,12 @@ const evaluateLosses = async (
     advice.push(`to remake the lost results, ${remakeAdvice(job, 'the job', 'lost')}`);
   if (earlier.some((item) => !replaced.has(item)))
     advice.push(
-      'to remake the results that the last run did not select, ' +
-        'repeat the command that selected them with --rerun changed',
+      'some lost results are for inputs that the last run did not include. To remake them, ' +
+        'repeat the command that made them, adding --rerun changed',
     );
   if (earlier.some((item) => replaced.has(item)))
     advice.push(
-      'to remove the results that newer ones have replaced, ' +
+      'some lost results have been replaced by newer ones. To remove what is left of them, ' +
         `run: ${shellWords(['flockstep', 'gc', output.root, '--replaced', '--yes'])}`,
     );
   return { findings, advice };
@@ -165,7 +166,10 @@ export const verify = async (parsed: Parsed): Promise<number> => {
   };
   const { contents = false } = parsed.values;
   if (contents && output === null)
-    refuseUsage('--contents checks result files, so it requires the output directory of the job');
+    refuseUsage(
+      '--contents checks result files, so specify the job by its output directory ' +
+        'instead of its coordination directory',
+    );
   const isRead = contents && output !== null;
   const retired = isRead && job === null ? await auditRetired(output) : null;
   const audit = retired ?? (await auditWithPrefetch({ directory, output: measured }));

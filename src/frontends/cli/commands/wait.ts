@@ -29,7 +29,7 @@ const warnOfOutdatedResults = async ({ dir, output }: JobDirs): Promise<void> =>
       await printNotice(`warning: ${messageLines(message)}`);
   } catch (error) {
     if (!isExpectedFailure(error)) throw error;
-    printWarning(`the results could not be checked: ${error.message}`);
+    printWarning(`could not check for outdated or lost results: ${error.message}`);
   }
 };
 

@@ -123,7 +123,10 @@ const gatherInChild = async (parsed: Parsed): Promise<Why> => {
   if (answer?.kind === 'error') throw new FlockstepError(knownCode(answer.code), answer.message);
   if (timedOut) return hangingRecord(what, SILENCE_MS);
   if (startError !== null) throw new FlockstepError('E_LIMIT', messageOf(startError));
-  throw new FlockstepError('E_INVARIANT', `the helper process exited unexpectedly while ${what}`);
+  throw new FlockstepError(
+    'E_INVARIANT',
+    `the process that diagnoses the job exited unexpectedly while ${what}`,
+  );
 };
 
 const shownLine = (line: string): string => printable(line).slice(0, LINE_CHARACTERS_MAX);
