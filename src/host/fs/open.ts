@@ -102,7 +102,7 @@ const accessProblem = (path: string): string | null => {
     const errno = errnoOf(error);
     if (errno === 'EROFS') return 'is on a file system mounted read-only; mount it read-write';
     if (errno === 'EACCES')
-      return 'is not readable, writable and searchable by this user; change its mode';
+      return 'is not fully accessible: you need read, write and execute permission (chmod u+rwx)';
     throw storeError('check access to', path, error);
   }
 };
@@ -124,8 +124,8 @@ const ignoresModes = (path: string): boolean => {
 };
 
 const MODES_IGNORED =
-  'is writable by everybody, because its mount ignores file modes, as exFAT and the Windows drives ' +
-  'of WSL do; choose a directory on a Linux file system, such as one in your home';
+  'is writable by everybody, because its mount ignores file modes (as exFAT and Windows drives ' +
+  'in WSL do); choose a directory on a Linux file system, such as your home file system';
 
 /** The most relevant reason why a directory is unusable, or null. */
 export const findDirectoryProblem = (path: string, status: Stats): string | null => {
@@ -161,7 +161,8 @@ const validateDirectory = async (given: string, options: OpenOptions): Promise<s
   let status = statusOf(path);
   if (status === null) {
     if (options.create !== true) {
-      const remedy = options.create === false ? 'create it, pass `create`,' : 'create it,';
+      const remedy =
+        options.create === false ? 'create it, set the `create` option,' : 'create it,';
       throw refuse(path, `does not exist; ${remedy} or check the path`);
     }
     await createMissing(path, options.parents ?? false);
@@ -194,14 +195,15 @@ const readMarker = (path: string): 'ours' | 'absent' => {
   if (parsed === undefined)
     throw new FlockstepError(
       'E_RECORD',
-      `${path} is damaged: invalid JSON; move it away for inspection`,
+      `${path} is damaged: invalid JSON. Move it out of the directory and try again`,
     );
   const { schema } = (parsed ?? {}) as { schema?: unknown };
   const why =
     typeof schema === 'string' && schema !== MARKER_SCHEMA
       ? `was written by another version of flockstep (its schema is ${JSON.stringify(schema)}, ` +
         `but this version reads ${MARKER_SCHEMA}); use that version or another directory`
-      : `is ${isDirectory(parsed) ? 'not formatted as flockstep wrote it' : 'malformed'}; move it away for inspection`;
+      : `${isDirectory(parsed) ? 'was reformatted by another program' : 'is malformed'}. ` +
+        'Move it out of the directory and try again';
   throw new FlockstepError('E_RECORD', `${path} ${why}`, { details: { path } });
 };
 

@@ -156,9 +156,13 @@ export const closeQuietly = (descriptor: number): void => {
 };
 
 const tooLarge = (path: string, maxBytes: number): FlockstepError =>
-  new FlockstepError('E_RECORD', `${path} is larger than ${maxBytes} bytes; move it away`, {
-    details: { path, maxBytes },
-  });
+  new FlockstepError(
+    'E_RECORD',
+    `${path} is larger than ${maxBytes} bytes, the limit for this kind of file; move it away`,
+    {
+      details: { path, maxBytes },
+    },
+  );
 
 /** A positioned read returns these errnos for a pipe, directory or terminal. */
 const UNREADABLE_ERRNOS: ReadonlySet<string> = new Set(['ESPIPE', 'EISDIR', 'EAGAIN', 'ENXIO']);

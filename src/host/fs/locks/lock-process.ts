@@ -184,7 +184,7 @@ export class LockProcess implements LockPort {
 
   close(): void {
     this.#isClosed = true;
-    this.giveUp('was stopped during shutdown');
+    this.giveUp("(flockstep's helper for file locks) was shut down before it could finish");
   }
 
   /** Kills the current processes, including any hanging calls. The next call starts a new one. */
@@ -199,9 +199,9 @@ export class LockProcess implements LockPort {
    */
   readonly #dispatch = (call: LockProcessCall): void => {
     const fail = (why: string): void => call.reject(goneFailure(`${call.what}: ${why}`));
-    if (this.#isClosed) return fail('the lock process has already been shut down');
+    if (this.#isClosed) return fail('flockstep is shutting down and can no longer take locks');
     if (call.moves > MOVES_MAX)
-      return fail(`${call.moves} lock processes in a row exited before making the call`);
+      return fail(`flockstep's helper process for file locks exited ${call.moves} times in a row`);
     this.#serving = this.#serving.filter((helper) => !helper.isGone);
     const free = this.#serving.filter((each) => !each.isStalled);
     // Prefer a process that is ready, because a busy host may take seconds to start one.
@@ -210,7 +210,8 @@ export class LockProcess implements LockPort {
       free[0] ??
       this.#start() ??
       this.#serving.toSorted((a, b) => a.load - b.load)[0];
-    if (helper === undefined) fail(`${this.#processes} lock processes are stuck in the kernel`);
+    if (helper === undefined)
+      fail(`${this.#processes} helper processes for file locks are stuck in system calls`);
     else helper.submit(call);
   };
 

@@ -180,8 +180,8 @@ const takeOrThrow = async (lock: LockDescriptor, name: string): Promise<void> =>
   if (outcome.kind === 'contended')
     throw new FlockstepError(
       'E_IN_USE',
-      `${name} is locked by another process: another run is using this directory, or the server ` +
-        'still keeps the lock of a client that vanished',
+      `${name} is locked by another process. Either another run is using this directory, or ` +
+        'the file server still holds the lock for a host that crashed or disconnected',
       { details: { path: name } },
     );
   if (outcome.kind === 'failed')

@@ -35,7 +35,8 @@ export const openSyncDirectory = async (sync: string): Promise<void> => {
   };
   if (existsSync(`${sync}/queue`) && existsSync(`${sync}/fuzzer_stats`))
     refuse(
-      `${sync} is the directory of a single instance; pass the -o directory of afl-fuzz, ${dirname(sync)}`,
+      `${sync} belongs to a single afl-fuzz instance; ` +
+        `pass its parent, ${dirname(sync)} (the directory given to afl-fuzz -o)`,
     );
   if (!existsSync(`${sync}/.`))
     await makeDirectoryDurable(sync).catch((error: unknown) => refuse(messageOf(error)));

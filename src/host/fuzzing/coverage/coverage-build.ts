@@ -112,6 +112,6 @@ export const openCoverageBuild = async (
   const build = { argv, digest, hangMs, ...limit, ...named, ...place, variables };
   const why = await withScratch((directory) => probe(build, directory));
   if (why !== null)
-    refuse(`${SHOWMAP} gets no coverage from ${program} (${why}); build it with afl-cc`);
+    refuse(`${SHOWMAP} got no coverage from ${program} (${why}); build it with afl-cc`);
   return build;
 };

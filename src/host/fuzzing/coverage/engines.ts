@@ -34,9 +34,7 @@ export const warnAboutSymccVariables = (
 ): void => {
   if (engine !== 'symcc') return;
   if (inheritsNoSymbolicInput())
-    warn(
-      'SYMCC_NO_SYMBOLIC_INPUT is ignored, because SymCC would write no children if it were set',
-    );
+    warn('SYMCC_NO_SYMBOLIC_INPUT is ignored, because it would stop SymCC from generating inputs');
   if (!prunes && (process.env['SYMCC_AFL_COVERAGE_MAP'] ?? '') !== '')
     warn(
       'SYMCC_AFL_COVERAGE_MAP is set, so SymCC skips the branches recorded in that file, and ' +

@@ -85,8 +85,9 @@ export class BuildWatch {
       if (isUnchanged(before, now)) continue;
       this.#versions.delete(path);
       this.#warn(
-        `${printable(path)} changed during the run, so edges and bugs of two builds may be mixed; ` +
-          'the next run will remeasure the corpus and retest the findings',
+        `${printable(path)} changed during the run, so the coverage and bugs reported may come ` +
+          'from two different builds; the next run will remeasure the corpus and retest ' +
+          'the findings',
       );
     }
   }

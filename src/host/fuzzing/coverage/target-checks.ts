@@ -52,8 +52,8 @@ export class TargetChecks {
   noteTooLarge(bytesMax: number): void {
     this.#warnOnce(
       'size',
-      `a new input is larger than ${bytesMax} bytes; ` +
-        'such inputs are discarded without being run (--max-item-bytes)',
+      `a new input is larger than ${bytesMax} bytes (--max-item-bytes); ` +
+        'such inputs are discarded without being run',
     );
   }
 
@@ -96,8 +96,8 @@ export class TargetChecks {
     this.#isUnstable = true;
     this.#warn(
       `the coverage build is unstable: two runs of one input differ in ${plural(edges, 'edge')}, ` +
-        'so children may be kept needlessly; make it independent of time, random numbers and threads, ' +
-        'or leave that code out with AFL_LLVM_DENYLIST',
+        'so redundant inputs may be kept. Make the target independent of time, random numbers ' +
+        'and threads, or exclude the code that varies with AFL_LLVM_DENYLIST',
     );
   }
 

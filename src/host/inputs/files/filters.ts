@@ -96,14 +96,17 @@ export class InputSelection {
   }
 
   get whyNone(): string {
-    return this.unmatched.join('; ') || `the patterns exclude all ${this.tested} files`;
+    return (
+      this.unmatched.join('; ') ||
+      `the --include and --exclude patterns filter out all ${this.tested} files`
+    );
   }
 
   /** One message for each pattern that has matched nothing. */
   get unmatched(): string[] {
     return [...this.include, ...this.exclude]
       .filter(({ hasMatched }) => !hasMatched)
-      .map(({ flag }) => `${flag} matches none of ${this.tested} files`);
+      .map(({ flag }) => `${flag} matches none of the ${this.tested} files`);
   }
 }
 

@@ -50,8 +50,8 @@ export interface ReaderOptions extends IdentifierOptions {
 }
 
 const COPIED =
-  'some listed files may not be visible on other hosts, so commands receive a temporary copy: ' +
-  'files written next to {} will be lost; write to {out} instead';
+  'some listed files may not be visible on other hosts, so commands receive a temporary copy. ' +
+  'Files written next to {} will be lost; write to {out} instead';
 
 interface InputReadOptions {
   /** The input's position among all inputs, if it has one. */

@@ -122,8 +122,8 @@ export class InputRoots {
     this.match = tried.at(-1) ?? null;
     for (const { from, to } of this.job.byName ? [] : (this.match?.moves ?? []))
       remark(
-        `${abbreviateName(from)} no longer exists; assuming that it moved to ${abbreviateName(to)}: ` +
-          'files with the same name and content do not run again',
+        `${abbreviateName(from)} no longer exists; assuming that it moved to ` +
+          `${abbreviateName(to)}, so files with the same name and content will not run again`,
       );
   }
 

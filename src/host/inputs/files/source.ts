@@ -50,7 +50,7 @@ const checkList = (typed: string, path: string, isNull: boolean, copy?: Copy): v
     return refuse(typed, messageOf(error));
   }
   const why = validateListHead(head, isNull);
-  if (why !== null) refuse(typed, `this is not a list of paths: ${why}`);
+  if (why !== null) refuse(typed, `not a list of paths (${why})`);
 };
 
 const statusOf = (typed: string, path: string): Stats => {

@@ -48,7 +48,7 @@ export const validateListHead = (head: Buffer, isNull = false): string | null =>
 const notAListError = (what: string, why: string): FlockstepError =>
   new FlockstepError(
     'E_USAGE',
-    `${abbreviateName(what)}: this is not a list of paths: ${why}; ` +
+    `${abbreviateName(what)}: not a list of paths (${why}); ` +
       'pass a directory, a file that lists paths, or - for standard input',
   );
 

@@ -153,11 +153,14 @@ const leftoverIn = async (
   // Do not suggest `--clean` for a user's file, which may be a hand-written input that the command
   // needs.
   const advice = isForeign
-    ? 'if you created that file, declare only the files that the command writes; ' +
-      `if you edited it while the command ran, also pass ${rerun} once`
-    : `if that is old output, ${cleanAdvice}`;
+    ? 'If you created that file, limit --makes to the files that the command writes. ' +
+      `If you edited it while the command ran, also pass ${rerun} once`
+    : `If that file is old output, ${cleanAdvice}`;
   if (first !== undefined)
-    return `still has ${plural(unchanged.length, 'file')} from before the command ran, such as ${first}; ${advice}`;
+    return (
+      `still has ${plural(unchanged.length, 'file')} from before the command ran, ` +
+      `such as ${first}, which will count as part of the result. ${advice}`
+    );
   const [old, now] = [before.status, after.status];
   if (!old.isFile() || !isSameFile(old, now) || old.size === 0n || old.size >= now.size)
     return null;
@@ -167,7 +170,8 @@ const leftoverIn = async (
   const isContinued =
     (await headDigestOf(path, old)) === (await hashFileHead(bytesOfText(path), Number(old.size)));
   return isContinued
-    ? `is a longer version of the file that existed before the command ran; if the command appends, ${cleanAdvice}`
+    ? 'still begins with the content that it had before the command ran, so it may include ' +
+        `old output. If the command appends to this file, ${cleanAdvice}`
     : null;
 };
 

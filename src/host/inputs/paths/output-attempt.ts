@@ -109,7 +109,7 @@ export const startOutputAttempt = async (
       if (cleans) return clean(old, clearing);
       await copyAside(path, before, toSave);
       const names = skipped.map((name) => pathIn(path, name));
-      if (names.length > 0) warn(`no backup saved: ${fewNames(names)}: ${SKIP_REASON}`);
+      if (names.length > 0) warn(`no backup was saved of ${fewNames(names)}: ${SKIP_REASON}`);
       return true;
     },
     start: async () => void (start.startMs = (await record.timeIn(directory)) ?? Infinity),

@@ -72,7 +72,8 @@ export class PathOwners {
     const item = { identity: input.origin ?? name, name };
     const removal = (owner: Owner, reader: Owner): string =>
       printable(
-        `--clean: a declared path of ${owner.name} is or contains an input of ${reader.name}`,
+        `--clean would remove an input of item ${reader.name}, ` +
+          `because it is at or under a --makes path of item ${owner.name}`,
       );
     for (const at of (this.inputsOf?.(input) ?? []).flatMap((path) => pathsUpFrom(resolve(path)))) {
       const owner = this.owners.get(at);
@@ -91,7 +92,8 @@ export class PathOwners {
       const other = this.claim(resolve(path), item);
       if (other !== undefined)
         return printable(
-          `--makes ${template}: ${other.name} and ${name} would both write ${path}; give each its own path`,
+          `--makes ${template}: ${other.name} and ${name} would both write ${path}; ` +
+            'give each item its own path',
         );
     }
     return null;

@@ -34,8 +34,8 @@ const columnChangeNotice = (
     ...(removed.length === 0 ? [] : [`removed: ${removed.join(', ')}`]),
   ];
   return (
-    `the columns of the table have changed (${changes.join('; ')}): ` +
-    'every row is a new item; the earlier results are kept, and are reused if you undo the edit'
+    `the columns of the table have changed (${changes.join('; ')}), so every row is a new item. ` +
+    'The earlier results are kept, and are reused if you undo the edit'
   );
 };
 

@@ -26,7 +26,7 @@ const checkName = (name: string, group: ValueGroup): void => {
   if (NAME.test(name) && !NUMBER.test(name)) return;
   const remedy = name.includes(',') ? 'to read a CSV file, use --table' : 'write ::: NAME VALUE …';
   refuseUsage(
-    `--header: ${quoteCell(name)} of ${group.name} is not a valid column name: ${remedy}`,
+    `--header: ${quoteCell(name)} in ${group.name} is not a valid column name; ${remedy}`,
   );
 };
 

@@ -100,8 +100,9 @@ const commentedHeader = (comment: RawRow, { above, row, below }: Split): number 
     return above.length - 1;
   return refuseLine(
     comment.line,
-    'cannot tell whether this is a comment or the header: ' +
-      `pass --header-line ${row.line} or --header-line ${comment.line}`,
+    'cannot tell whether this is a comment or the header; ' +
+      `pass --header-line ${row.line} if it is a comment, ` +
+      `or --header-line ${comment.line} if it is the header`,
   );
 };
 
@@ -125,9 +126,9 @@ const checkTitles = ({ above, row, below }: Split): void => {
   );
   refuseLine(
     first.line,
-    `this line has one value, but line ${row.line} has ${countValues(row)}: name column ${unnamed + 1}, ` +
-      `put values that contain the separator in quotes, or pass --header-line ${row.line} ` +
-      'if that line is the header',
+    `this line has one value, but line ${row.line} has ${countValues(row)}. ` +
+      `Add a name for column ${unnamed + 1}, quote values that contain the separator, ` +
+      `or pass --header-line ${row.line} if that line is the header`,
   );
 };
 
@@ -185,8 +186,9 @@ const checkPartialHeader = (
   if (hasGap || new Set(names).size < names.length)
     refuseLine(
       header.line,
-      `cannot tell whether this is a title or the header: ` +
-        `pass --header-line ${next.line} or --header-line ${header.line}`,
+      `cannot tell whether this is a title or the header; ` +
+        `pass --header-line ${next.line} if it is a title, ` +
+        `or --header-line ${header.line} if it is the header`,
     );
 };
 
@@ -212,8 +214,9 @@ export const findHeader = (rows: readonly RawRow[], command: readonly string[]):
   if (value !== undefined)
     refuseLine(
       header.line,
-      `${quoteCell(value)} looks like a value, not a column name: ` +
-        `pass --no-header, or specify the header line, as in --header-line ${header.line}`,
+      `${quoteCell(value)} looks like a value, not a column name; ` +
+        'pass --no-header if the table has no header, ' +
+        `or specify the header line, as in --header-line ${header.line}`,
     );
   checkPartialHeader(header, below, isNamed);
   return at;

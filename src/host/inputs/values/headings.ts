@@ -17,7 +17,7 @@ const COLUMN_CHARACTERS_MAX = 256;
 
 const RENUMBERED =
   'row numbers are part of each item, so a finished row runs again if its number changes; ' +
-  'to omit them, write the table with row.names = FALSE (R) or index=False (pandas)';
+  'to omit the numbers, write the table with row.names = FALSE (R) or index=False (pandas)';
 
 interface Columns {
   /** The index and name of each column that is used. */
@@ -86,8 +86,9 @@ const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   if (mayHaveRowNames(header, rows))
     refuse(
       header.line,
-      'each row has one more separator than this header: add a separator at the start of the header ' +
-        'if the rows start with row names (as R writes them); otherwise add one at the end',
+      'each row has one more separator than this header. If the rows start with row names ' +
+        '(as R writes them), add a separator at the start of the header; otherwise add one at ' +
+        'the end',
     );
 };
 
@@ -185,7 +186,7 @@ export const numberedColumns = (top: RawRow, rows: readonly RawRow[]): Columns =
 
 export const checkNames = (names: readonly string[], line: number): void => {
   if (names.length > COLUMNS_MAX)
-    refuse(line, `${names.length} columns exceed the limit of ${COLUMNS_MAX}`);
+    refuse(line, `the table has ${names.length} columns, but the limit is ${COLUMNS_MAX}`);
   for (const [at, name] of names.entries()) {
     if (names.indexOf(name) !== at) refuse(line, `two columns are called ${quoteCell(name)}`);
     if (name === ITEM_NUMBER)

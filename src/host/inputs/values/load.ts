@@ -180,7 +180,7 @@ const unknownAmong = (
   for (const placeholder of unknown) {
     const meant = columns.find((name) => keyOf(name) === keyOf(placeholder));
     if (meant !== undefined)
-      refuseUsage(`the command uses {${placeholder}}, but the column is called ${meant}`);
+      refuseUsage(`the command uses {${placeholder}}, but the column's placeholder is {${meant}}`);
   }
   return unknown;
 };
@@ -294,14 +294,14 @@ const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): strin
     if (otherLine === line) continue;
     const [empty, full] = line > otherLine ? [one, other] : [other, one];
     refuseUsage(
-      `${empty.name}: line ${Math.min(line, otherLine)} is empty, but the linked ${full.name} ` +
-        'has a value there: fill in the line or remove it',
+      `${empty.name}: line ${Math.min(line, otherLine)} is empty, but ${full.name}, which is ` +
+        'linked to it, has a value on that line; fill in the empty line or remove it',
     );
   }
   if (one.lines.length === other.lines.length) return [];
   return [
-    `${one.name} has ${one.lines.length - headers} values, but the linked ${other.name} has ` +
-      `${other.lines.length - headers}: the unpaired values are skipped`,
+    `${one.name} has ${one.lines.length - headers} values, but ${other.name}, which is linked ` +
+      `to it, has ${other.lines.length - headers}; the unpaired values are skipped`,
   ];
 };
 
@@ -357,7 +357,7 @@ const combine = (
   const combinations = new Combinations(loaded);
   const { size } = combinations;
   if (size * factor > ITEMS_MAX)
-    refuseUsage(`${size * factor} combinations exceed the limit of ${ITEMS_MAX}`);
+    refuseUsage(`the inputs form ${size * factor} combinations, but the limit is ${ITEMS_MAX}`);
   return {
     *entries() {
       for (let at = 0; at < size; at += 1) yield { values: combinations.at(at) };
@@ -377,7 +377,7 @@ const checkCombined = (
   columns: readonly string[],
 ): string[] => {
   if (columns.length > VALUES_MAX)
-    refuseUsage(`${columns.length} columns exceed the limit of ${VALUES_MAX}`);
+    refuseUsage(`the inputs have ${columns.length} columns, but the limit is ${VALUES_MAX}`);
   if ((hasHeader ?? table) === undefined) return checkNames(placeholders, columns);
   const numbered = columns.filter((name, at) => name === `${at + 1}`).length;
   const position = hasHeader && positionBeyond(placeholders.command, numbered);
@@ -397,7 +397,8 @@ const rejectMissingHeaderOption = (
   const name = unknown.find((word) => loaded.some(({ values }) => values[0] === word));
   if (name !== undefined && !/^\d/.test(name))
     refuseUsage(
-      `the command uses {${name}}: pass "--header :" to use the first value, ${name}, as the column name`,
+      `the command uses {${name}}, but no column has that name; ` +
+        `pass "--header :" to use the first value, "${name}", as the column name`,
     );
 };
 

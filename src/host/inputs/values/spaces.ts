@@ -11,7 +11,7 @@ import { refuseUsage } from '../../../base/errors/errors.ts';
 import { BUILT_IN } from './header.ts';
 
 const REMEDY =
-  'spaces do not separate columns: use commas or tabs; to convert the file, run ' +
+  'spaces do not separate columns in a table. Use commas or tabs; to convert the file, run ' +
   String.raw`awk -v OFS='\t' '{$1=$1; print}' FILE`;
 
 /**

@@ -89,7 +89,7 @@ const unusualValuesOf = (rows: readonly InputTableRow[]): string[] => {
     ...(wide
       ? [
           `line ${wide.line} has a value to the right of the last column; ` +
-            `${wide.beside?.[0]?.name} is set only for rows with such a value`,
+            `the extra column, ${wide.beside?.[0]?.name}, is set only for rows with such a value`,
         ]
       : []),
   ];
@@ -106,7 +106,8 @@ const refusePartialColumn = (rows: readonly InputTableRow[], command: readonly s
     if (value !== undefined)
       refuse(
         line,
-        `the command uses ${value.name}, but only some rows have that column: name it in the header`,
+        `the command uses column ${value.name}, which only some rows have; ` +
+          'add a name for it to the header',
       );
   }
 };
