@@ -45,7 +45,7 @@ const root = findRoot();
 export const packageRoot = (): string =>
   root ??
   refuseUsage(
-    'flockstep was bundled into this program, so it cannot find its own package files: mark ' +
+    'flockstep was bundled into this program, so it cannot find its own package files. Mark ' +
       'flockstep as external (esbuild: --external:flockstep), and install it where the program runs',
   );
 

@@ -251,11 +251,16 @@ class Host {
     if (line === null)
       return this.notice(
         'quarantined',
-        'ignored a message from the master to its workers: size limit exceeded',
+        'the process that runs the commands discarded an oversized message from its master; ' +
+          "if the message assigned an item, that item's command was not started",
       );
     const parsed = parseToHost(line);
     if (parsed.ok) return this.handle(parsed.message);
-    this.notice('quarantined', `${parsed.schema ?? 'message'}: ${parsed.reason}`);
+    this.notice(
+      'quarantined',
+      'the process that runs the commands rejected an invalid message from its master ' +
+        `(${parsed.schema ?? 'unknown type'}: ${parsed.reason})`,
+    );
     const answer = answerToRefused(line, parsed.reason);
     if (answer === null) return;
     this.outbox.send(answer);
@@ -295,7 +300,7 @@ class Host {
     if (worker === undefined || worker.phase !== 'idle')
       return this.notice(
         'quarantined',
-        `ignored a stop request for worker ${number}, which is not idle`,
+        `worker ${number} ignored its master's request to stop, because it is not idle`,
       );
     worker.phase = 'stopped';
     worker.stdout.close();
@@ -340,7 +345,10 @@ class Host {
       log,
       spool: message.spool,
       onSpoolFailure: (stream, error) =>
-        this.notice('output-cut', `${stream} of item ${item} is incomplete: ${messageOf(error)}`),
+        this.notice(
+          'output-cut',
+          `the stored ${stream} of item ${item} is incomplete: ${messageOf(error)}`,
+        ),
     });
     worker.output = output;
     const startedAtUnixMs = Date.now();

@@ -313,7 +313,9 @@ export class HostedWorkerPool implements WorkerPool {
         .flatMap((assigned, index) => (assigned.some((each) => asked.has(each)) ? [index + 1] : []))
         .join(', ');
       if (workers === '') return;
-      this.fail(`the commands of worker ${workers} were not terminated within ${boundMs / 1000} s`);
+      this.fail(
+        `the commands running on worker ${workers} could not be killed within ${boundMs / 1000} s`,
+      );
     });
   }
 
@@ -432,7 +434,7 @@ export class HostedWorkerPool implements WorkerPool {
     const parsed = line === null ? null : parseFromHost(line);
     if (parsed?.ok === true) return this.handle(parsed.message);
     this.quarantinedMessages++;
-    const reason = parsed === null ? 'above the size limit' : parsed.reason;
+    const reason = parsed === null ? 'the message is too long' : parsed.reason;
     this.options.onNotice('quarantined', `invalid message from ${HOST}: ${reason}`);
     if (parsed?.schema === 'flockstep-worker-stop-ack-v1')
       this.feed({ kind: 'ack', source: parsed.worker ?? 0, ack: null });
@@ -442,7 +444,8 @@ export class HostedWorkerPool implements WorkerPool {
   private handle(message: FromHost): void {
     switch (message.schema) {
       case 'flockstep-worker-ready-v1':
-        if (message.worker > this.size) return this.fail(`${HOST} reported an unknown worker`);
+        if (message.worker > this.size)
+          return this.fail(`${HOST} sent a message about an unknown worker`);
         // Ignore a stale READY: an assignment was sent while it was in transit, so the worker is
         // busy again.
         if (this.assigned[message.worker - 1]?.length !== 0) return;

@@ -53,7 +53,7 @@ export const groupOptions = (words: readonly string[]): NativeOption[] => {
     const last = options.at(-1);
     if (/^-[A-Za-z@]/.test(word)) options.push([word]);
     else if (last !== undefined) last.push(word);
-    else refuseOption(`${JSON.stringify(word)} is neither an option nor its value`);
+    else refuseOption(`${JSON.stringify(word)} is neither an option nor an option's value`);
   }
   return options;
 };

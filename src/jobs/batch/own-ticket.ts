@@ -21,7 +21,7 @@ export class OwnTicket {
     const { submission } = this;
     const { ticket, log } = this.leaving;
     if (submission.isClosed) {
-      log('the job has ended or was stopped: this allocation is not needed');
+      log('the job has ended or was stopped, so this batch job is not needed; exiting');
       // Cancel any batch jobs that are still waiting. An earlier attempt to do so, when the job
       // finished or was stopped, may have failed because the batch system was unresponsive.
       await reconcile(submission);
@@ -79,7 +79,9 @@ export class OwnTicket {
    * batch job must then arrange its own replacement.
    */
   async leaveForPause(): Promise<void> {
-    this.leaving.log('the job is paused: this node is released until you run `flockstep resume`');
+    this.leaving.log(
+      'releasing this node because the job is paused; run `flockstep resume` to continue',
+    );
     await this.revoke('due');
     if (!(await this.isPaused())) await this.arrangeReplacement();
   }

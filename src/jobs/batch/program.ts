@@ -94,7 +94,7 @@ export const runProgram = async (
       isTimedOut: timedOut,
       isNotInPath,
     });
-  if (lacksDirectory) throw failure(`its working directory ${directory} does not exist`);
+  if (lacksDirectory) throw failure(`the working directory ${directory} does not exist`);
   if (startError !== null) throw failure(isNotInPath ? 'not found in PATH' : messageOf(startError));
   const stderrCause = causeIn(child.stderrTail, program);
   if (timedOut)
@@ -149,7 +149,8 @@ export const runSubmit = async <Id>(
     throw isRefusal(error) ? asRefusal(error) : error;
   });
   const id = idIn(lines);
-  if (id === undefined) throw batchError(`${command[0]} printed no job id: ${lines.join('; ')}`);
+  if (id === undefined)
+    throw batchError(`${command[0]} printed no job id (output: ${lines.join('; ') || 'none'})`);
   return id;
 };
 

@@ -117,8 +117,9 @@ const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   if (end !== null) return printable(`batch job ${end.batchJob}: ${end.text}`);
   return (
     (await outOfMemoryText(submission)) ??
-    'the batch jobs were cancelled, or ended before a master could record why ' +
-      `(see ${ALLOCATION_LOGS}/ in the output directory, which the nodes must share)`
+    'the batch jobs were cancelled, or ended before a master could record why; ' +
+      `see the logs in ${ALLOCATION_LOGS}/ in the output directory, and check that the nodes ` +
+      'can access that directory'
   );
 };
 

@@ -53,6 +53,6 @@ export const stopAllocations = async (
 export const stoppedText = ({ cancelled, running, trouble }: StoppedAllocations): string => {
   if (trouble !== null)
     return `no batch job could be cancelled (${trouble}); any that start later will exit immediately`;
-  const rest = running === 0 ? '' : `, ${running} still running until the job stops`;
+  const rest = running === 0 ? '' : `, ${running} left running until the job stops`;
   return `${plural(cancelled, 'batch job')} cancelled${rest}; none will be replaced`;
 };

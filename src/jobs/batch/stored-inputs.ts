@@ -62,7 +62,7 @@ export const readStoredInput = (
   throw new FlockstepError(
     'E_RECORD',
     `${path}: the stored copy of ${name === '-' ? 'standard input' : name} is ` +
-      `${bytes === null ? 'missing' : 'damaged'}: stop the job, and submit it again`,
+      `${bytes === null ? 'missing' : 'damaged'}; stop the job and submit it again`,
     { details: { path } },
   );
 };

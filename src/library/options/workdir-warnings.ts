@@ -19,7 +19,8 @@ const argumentWarnings = (command: readonly string[]): string[] => {
   if (word === undefined) return [];
   const shown = shellLine([word]);
   return [
-    `the command looks for ${shown} in its --workdir; for the file in the current directory, write "$PWD"/${shown}`,
+    `the command will look for ${shown} in its --workdir; ` +
+      `to use the file in the current directory, write "$PWD"/${shown}`,
   ];
 };
 
@@ -42,8 +43,9 @@ const scriptWarnings = (command: readonly string[], shared: readonly string[]): 
   const word = words.find((each) => isFileHere(each) && !isCopied(each));
   if (word === undefined) return [];
   return [
-    `the script looks for ${word} in its --workdir; for the file in the current directory, ` +
-      `pass --with NAME=${word} and write {NAME}`,
+    `the script will look for ${word} in its --workdir; ` +
+      `to use the file in the current directory, ` +
+      `pass --with NAME=${word} and write {NAME} in the script`,
   ];
 };
 

@@ -42,8 +42,9 @@ export const checkNewerNeighbours = async (
   if (first === undefined) return null;
   return (
     `reused results may be outdated, because these files are newer than the results ` +
-    `and are not checked for changes: ` +
-    `${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}; ` +
-    `if ${fewNames([escapeRawBytes(first.script)])} reads such a file, pass it to --with to track its changes`
+    `and flockstep does not track them: ` +
+    `${fewNames(newer.map(({ name }) => escapeRawBytes(name)))}. ` +
+    `If ${fewNames([escapeRawBytes(first.script)])} reads any of them, ` +
+    'track that file with --with'
   );
 };

@@ -348,8 +348,8 @@ export class Values {
     const variableConflictNotices = columns.filter((name) => isTakenVariable(name, inherited));
     if (variableConflictNotices.length === 0) return [];
     return [
-      `columns not exported as environment variables: ${variableConflictNotices.join(', ')} ` +
-        '(these names are already in use)',
+      'these columns are not passed to the command as environment variables, because their ' +
+        `names are already in use: ${variableConflictNotices.join(', ')}`,
     ];
   }
 }

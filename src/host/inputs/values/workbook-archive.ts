@@ -38,7 +38,7 @@ export interface Relation {
 }
 
 export const refuseDamaged = (cause: string): never =>
-  refuseUsage(`it cannot be read as a workbook (${cause.replaceAll(/\s+/g, ' ')}): ${SAVE_AGAIN}`);
+  refuseUsage(`cannot read the workbook (${cause.replaceAll(/\s+/g, ' ')}); ${SAVE_AGAIN}`);
 
 export const isTrue = (value: string | undefined): boolean => value === '1' || value === 'true';
 
@@ -141,7 +141,9 @@ export class Archive {
     if (!this.unpacked.has(key)) this.unpackedBytes += size;
     this.unpacked.add(key);
     if (this.unpackedBytes > UNPACKED_BYTES_MAX)
-      refuseUsage(`it unpacks to more than ${UNPACKED_BYTES_MAX} bytes: save the table as CSV`);
+      refuseUsage(
+        `the workbook unpacks to more than ${UNPACKED_BYTES_MAX} bytes; save the table as CSV`,
+      );
     const [content = new Uint8Array(), twin] = this.unzip(
       ({ name, originalSize }) => keyOf(name) === key && originalSize <= size,
     );

@@ -40,15 +40,15 @@ export const isWorkbook = (head: Buffer): boolean =>
 
 const mainPartOf = (archive: Archive): string => {
   if (archive.has('xl/workbook.xml')) return 'xl/workbook.xml';
-  if (archive.has('content.xml')) refuseUsage(`.ods files cannot be read: ${SAVE_AGAIN}`);
-  if (archive.has('xl/workbook.bin')) refuseUsage(`.xlsb files cannot be read: ${SAVE_AGAIN}`);
+  if (archive.has('content.xml')) refuseUsage(`.ods files cannot be read; ${SAVE_AGAIN}`);
+  if (archive.has('xl/workbook.bin')) refuseUsage(`.xlsb files cannot be read; ${SAVE_AGAIN}`);
   const main = archive.relationsOf('').find(({ type }) => type === 'officeDocument');
-  return main?.part ?? refuseUsage(`it is a ZIP archive, but not an .xlsx file: ${SAVE_AGAIN}`);
+  return main?.part ?? refuseUsage(`this ZIP archive is not an .xlsx file; ${SAVE_AGAIN}`);
 };
 
 const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
   if (!beginsWith(bytes, ZIP))
-    refuseUsage(`.xls files and workbooks with a password cannot be read: ${SAVE_AGAIN}`);
+    refuseUsage(`.xls files and password-protected workbooks cannot be read; ${SAVE_AGAIN}`);
   const archive = await Archive.open(bytes);
   const main = mainPartOf(archive);
   const relations = archive.relationsOf(main);
@@ -63,7 +63,7 @@ const openWorkbook = async (bytes: Buffer): Promise<Workbook> => {
       sheets.push({ name: unescapeCellText(attribute('name') ?? ''), type, part });
     },
   });
-  if (sheets.length === 0) refuseUsage(`it is a ZIP archive without sheets: ${SAVE_AGAIN}`);
+  if (sheets.length === 0) refuseUsage(`this ZIP archive contains no sheets; ${SAVE_AGAIN}`);
   const partOf = (type: string): string | undefined =>
     [relations.find((each) => each.type === type)?.part, `xl/${type}.xml`].find(
       (part) => part !== undefined && archive.has(part),
@@ -78,14 +78,14 @@ const namesOf = (sheets: readonly Sheet[]): string =>
 const namedSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
   sheets.find(({ name }) => name === wanted) ??
   sheets.find((_, at) => String(at + 1) === wanted) ??
-  refuseUsage(`no sheet is called ${quoteCell(wanted)}; its sheets are ${namesOf(sheets)}`);
+  refuseUsage(`no sheet is called ${quoteCell(wanted)}; the workbook has ${namesOf(sheets)}`);
 
 const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
   const tables = sheets.filter(({ type }) => type === 'worksheet');
   if (tables.length <= 1) return tables[0] ?? sheets[0];
   const used = tables.filter(({ part }) => hasValue(archive, part, textOf));
   if (used.length > 1)
-    refuseUsage(`the workbook has several sheets; choose one with --sheet: ${namesOf(used)}`);
+    refuseUsage(`the workbook has several sheets (${namesOf(used)}); choose one with --sheet`);
   return used[0];
 };
 
@@ -112,7 +112,7 @@ export const readSheet = async (bytes: Buffer, choice: Choice): Promise<RawRow[]
     if (cells.includes(NO_RESULT) && !(isHidden && choice.skipsHiddenRows))
       refuseLine(
         line,
-        `the formula in column ${cells.indexOf(NO_RESULT) + 1} has no stored result: ` +
+        `the formula in column ${cells.indexOf(NO_RESULT) + 1} has no stored result; ` +
           'open the file in a spreadsheet program and save it again',
       );
   return rows;

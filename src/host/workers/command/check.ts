@@ -79,7 +79,7 @@ const whyAlwaysTooLong = (source: CommandSource): string | null => {
  */
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
-  if (placeholder === '') refuseUsage('the placeholder is empty');
+  if (placeholder === '') refuseUsage('--placeholder (-I) needs a non-empty string, such as %');
   // --workdir resolves paths against the working directory, in which Node would replace any bytes
   // that are not UTF-8.
   if (source.workdir !== undefined)
@@ -88,7 +88,8 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
   const isLine = command.length === 1 && programVaries(source) && /\S\s+\S/.test(program);
   const shell = program.includes('|') ? 'bash -o pipefail -c' : 'sh -c';
   const refusal = isLine
-    ? `${JSON.stringify(program)} was passed as a single argument: remove the quotes, or write ${shell} before it`
+    ? `${JSON.stringify(program)} was passed as a single argument; ` +
+      `remove the quotes, or write \`${shell}\` before it`
     : whyNotCommand(command);
   const isSought = path !== null && !programVaries(source);
   const directories = (exactEnvironment()['PATH'] ?? PATH_DEFAULT).split(delimiter);

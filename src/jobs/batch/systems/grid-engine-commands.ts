@@ -178,5 +178,8 @@ export const defaultOption = (
 export const requireUnfilteredQstat = (): void => {
   const found = defaultOption('sge_qstat', /-(q|l|pe|U|qs|j)/);
   if (found !== null)
-    throw batchError(`qstat may hide batch jobs: remove ${found.option} from ${found.path}`);
+    throw batchError(
+      `the default option ${found.option} in ${found.path} may hide batch jobs from qstat; ` +
+        'remove it from that file',
+    );
 };

@@ -170,13 +170,14 @@ const plainInstances = async (wanted: Wanted): Promise<Instance[]> => {
   const fitting = havingResources(wanted, all);
   if (fitting.length === 0)
     refuseUsage(
-      `${where} has no host with a recognized GPU resource: ` +
+      `${where} has no host with a recognized GPU resource; ` +
         'specify the resource, as in --batch-option="-l gpu_a100=1" (`qconf -sc` lists the resources)',
     );
   const most = Math.max(...fitting.map(({ slots }) => slots));
   if (most < wanted.slots)
     refuseUsage(
-      `a batch job needs ${wanted.slots} CPUs, but ${where} has at most ${most} on a suitable host`,
+      `a batch job needs ${wanted.slots} CPUs, but the largest suitable host in ${where} ` +
+        `has only ${most}`,
     );
   return fitting;
 };
@@ -264,7 +265,7 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
     'no parallel environment keeps the slots of a job on one host (allocation_rule $pe_slots)';
   if (slots > 1)
     refuseUsage(
-      `a batch job needs ${slots} CPUs, but ${lack}: ` +
+      `a batch job needs ${slots} CPUs, but ${lack}; ` +
         `specify a parallel environment, as in --batch-option="-pe NAME ${slots}"`,
     );
   return {
@@ -279,7 +280,8 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] =
   const typed = typedGpu(wanted);
   const gpu =
     typed ?? site.find((each) => isGpu(each) && instances.some((one) => offers(each, one)));
-  if (gpu === undefined) return refuseUsage('no host of the parallel environment has GPUs');
+  if (gpu === undefined)
+    return refuseUsage('no host in the selected parallel environment has GPUs');
   const shares = gpu.per === 'slot' ? min : 1;
   if (typed !== undefined) {
     const value = typedValue(wanted.options, typed);
@@ -291,8 +293,8 @@ const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] =
   }
   if (gpus % shares !== 0 && gpu.type === 'RSMAP')
     refuseUsage(
-      `this site counts ${gpu.name} per slot, so ${plural(gpus, 'GPU')} cannot be split evenly over ${min} slots: ` +
-        `pass --cpus ${gpus}`,
+      `this site allocates the resource "${gpu.name}" per slot, and ${plural(gpus, 'GPU')} ` +
+        `cannot be split evenly over ${min} slots; pass --cpus ${gpus}`,
     );
   // Round the per-slot amount down, so that the total over all slots never exceeds the GPUs that
   // the host has.

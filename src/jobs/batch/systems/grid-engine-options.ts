@@ -37,7 +37,7 @@ const checkValues = ([name, ...values]: NativeOption): void => {
       name === '-pe' ? '-pe needs a name and a number of slots' : `${name} needs a value`,
     );
   if (values.length > wanted && !WITH_SEVERAL_VALUES.test(name))
-    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
+    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor an option's value`);
 };
 
 /** Parses and validates the user's qsub options. Throws E_USAGE. */
@@ -47,13 +47,14 @@ export const parseGridEngineOptions = (texts: readonly string[]): NativeOption[]
     checkValues(option);
     if (new RegExp(`^${UNSUPPORTED.source}( |$)`).test(option.join(' ')))
       refuseOption(
-        `${option.join(' ')} is not supported: submit queues its own script once per node and does not wait`,
+        `${option.join(' ')} is not supported, because submit queues its own script, ` +
+          'as one batch job per node, and does not wait for it',
       );
   }
   const unsupported = defaultOption('sge_request', UNSUPPORTED_DEFAULT);
   if (unsupported !== null && lastOptionValues(options, '-clear') === undefined)
     refuseOption(
-      `${unsupported.option} in ${unsupported.path} cannot be used with submit: ` +
+      `${unsupported.option} in ${unsupported.path} cannot be used with submit; ` +
         'remove it, or drop all defaults with --batch-option=-clear',
     );
   return options;

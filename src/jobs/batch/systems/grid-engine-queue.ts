@@ -90,7 +90,7 @@ const verifySchedulable = async ({ id, xml }: QstatEntry): Promise<QueueWait> =>
     reason: sanitizeQueueReason(`no suitable queues${cause === undefined ? '' : `: ${cause}`}`),
     isStuck: true,
     remedy:
-      'Submit again with another --partition, or with less --time, --cpus or --gpus. ' +
+      'Submit again with another --partition, a shorter --time, or fewer --cpus or --gpus. ' +
       'Run `qalter -w v JOB_ID` to see why each queue is unsuitable.',
   };
 };

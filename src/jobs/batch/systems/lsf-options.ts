@@ -47,7 +47,7 @@ const checkOption = ([name, ...values]: NativeOption): void => {
   const wanted = WITHOUT_VALUE.test(name) ? 0 : 1;
   if (values.length < wanted) refuseOption(`${name} needs a value, as a separate argument`);
   if (values.length > wanted)
-    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor its value`);
+    refuseOption(`${JSON.stringify(values[wanted])} is neither an option nor an option's value`);
 };
 
 /**

@@ -45,7 +45,7 @@ const parseQsubOptions = (text: string): string[] => {
   const options: string[] = [];
   for (let word = words.shift(); word !== undefined; word = words.shift()) {
     if (!/^-[A-Za-z]/.test(word))
-      refuseOption(`${JSON.stringify(word)} is neither an option of qsub nor its value`);
+      refuseOption(`${JSON.stringify(word)} is neither a qsub option nor an option's value`);
     const [name, rest] = [word.slice(0, 2), word.slice(2)];
     if (!WITH_VALUE.test(name)) {
       options.push(name);
@@ -79,7 +79,7 @@ const refuseTorque = async (): Promise<void> => {
   const lines = await runPbsCommand(['qsub', '--version'], undefined).catch(onFailure(null));
   if (lines === null || lines.some((line) => line.startsWith('pbs_version'))) return;
   throw batchError(
-    'this qsub is not from OpenPBS or PBS Professional; ' +
+    'submit needs the qsub of OpenPBS or PBS Professional, but found a different one; ' +
       'under Torque, start `flockstep master` from a batch script of your own',
   );
 };

@@ -103,7 +103,9 @@ const requireVisible = async ({ user, cluster }: BatchJobs): Promise<void> => {
   );
   const [server] = parsePbsObjects(lines).values();
   if (server?.get('query_other_jobs') === 'True') return;
-  throw batchError('PBS shows batch jobs only to their owner (query_other_jobs)');
+  throw batchError(
+    "cannot list another user's batch jobs: PBS shows them only to their owner (query_other_jobs)",
+  );
 };
 
 export const readPbsQueue = async (jobs: BatchJobs): Promise<BatchJob[]> => {

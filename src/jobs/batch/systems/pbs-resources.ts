@@ -33,7 +33,8 @@ export const parseChunk = (select: string): Map<string, string> => {
   const parts = select.replace(/^0*1(:|$)/, '').split(':');
   if (select.includes('+') || /^\d+$/.test(parts[0] ?? ''))
     refuseOption(
-      `select=${select} is not supported: each batch job must use one chunk; pass --nodes instead`,
+      `select=${select} is not supported, because each batch job must use one chunk; ` +
+        'use --nodes to request more nodes',
     );
   return new Map(parts.filter((part) => part !== '').map(pairOf));
 };

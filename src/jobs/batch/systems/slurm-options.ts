@@ -100,7 +100,7 @@ export const splitSbatchOptions = (text: string): string[] => {
     if (/^--?[A-Za-z]/.test(word)) options.push(...ungrouped(word));
     else if (/^--[^=]+$/.test(last)) options[options.length - 1] = `${last}=${word}`;
     else if (/^-(?![hHOQsvVW])[A-Za-z]$/.test(last)) options[options.length - 1] = `${last}${word}`;
-    else refuseOption(`${JSON.stringify(word)} is neither an option nor its value`);
+    else refuseOption(`${JSON.stringify(word)} is neither an option nor an option's value`);
   }
   return options;
 };

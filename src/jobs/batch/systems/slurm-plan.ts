@@ -17,7 +17,10 @@ import {
 
 const REFUSED: readonly (readonly [names: RegExp, why: string])[] = [
   [/^(nodes|array|wrap|wait)$/, 'submit creates one batch job per node and does not wait for it'],
-  [/^(test-only|help|usage|version|autocomplete|external)$/, 'sbatch would not queue the script'],
+  [
+    /^(test-only|help|usage|version|autocomplete|external)$/,
+    'with this option, sbatch does not queue the batch script',
+  ],
   [/^uid$/, 'submit can only track the batch jobs of the current user'],
 ];
 const CPU_OPTIONS = /^(cpus-per-|ntasks|mincpus|exclusive|oversubscribe)/;

@@ -79,7 +79,7 @@ const REASONS: readonly (readonly [reason: RegExp, kind: Kind, remedy: string])[
   [
     /^(JobHoldMaxRequeue$|BurstBufferOperation$|burst_buffer\/)|requeued held$|holding job\.$/,
     'job',
-    `Slurm could not launch a batch job and put it on hold. Submit again, or use ${RELEASE}.`,
+    `Slurm put a batch job on hold after failing to launch it. Submit again, or use ${RELEASE}.`,
   ],
   [
     /^(JobHeldUser|job requeued in (held|special exit) state)$/,

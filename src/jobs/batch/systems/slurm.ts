@@ -211,7 +211,8 @@ const checkCluster = async (jobs: BatchJobs, { number, cluster }: JobAddress): P
   await cancelOn(jobs, cluster, [number]);
   const remedy = `to use that cluster, pass --batch-option=--clusters=${cluster}`;
   throw batchError(
-    `sbatch sent batch job ${number} to the unexpected cluster ${cluster}, so it was cancelled (${remedy})`,
+    `cancelled batch job ${number}, because sbatch unexpectedly sent it to the cluster ` +
+      `"${cluster}"; ${remedy}`,
   );
 };
 
@@ -246,7 +247,8 @@ const checkVisible = async (
   for (const cluster of clusters)
     if ((await settingOf('PrivateData', cluster))?.includes('jobs') !== false)
       throw batchError(
-        `squeue shows the batch jobs of user ${user} only to that user (PrivateData)`,
+        `cannot list the batch jobs of user ${user}: ` +
+          `Slurm shows them only to that user (PrivateData)`,
       );
 };
 
