@@ -10,8 +10,8 @@ const STATUS = 69;
 // and 22.3.
 if (!('getBuiltinModule' in (process as object))) {
   console.error(
-    `flockstep: Node 20.19 or a later 20.x, or Node 22.3 or newer, is required, but ${process.execPath} ` +
-      `is ${process.version}. Put a newer Node first in PATH. [E_PLATFORM]`,
+    `flockstep: ${process.execPath} is Node ${process.version}, but flockstep requires ` +
+      'Node 20.19 or a later 20.x, or 22.3 or newer. Put a newer Node first in PATH. [E_PLATFORM]',
   );
   process.exit(STATUS);
 }

@@ -234,7 +234,10 @@ const openDirectories = async (line: ExecutorConfiguration): Promise<Opened> => 
   const job = await findJob(directory);
   const command = job?.hasLedger() === true ? await lastCommand(job.ports, job.view.epoch) : '';
   if (command !== '' && !command.includes(RESIDENT_MARK))
-    refuseUsage(`${output} contains a command-line job: use another directory for the executor`);
+    refuseUsage(
+      `${output} already holds a job that was started from the command line; ` +
+        'use another directory for the Executor',
+    );
   await endRemovals(portsOf(directory), output);
   await makeDirectoriesDurable(join(output, PYTHON_DIRECTORY));
   await line.writeJoinScript();

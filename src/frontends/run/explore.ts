@@ -44,8 +44,8 @@ const DERIVED_NAME = new RegExp(String.raw`${AFL_INPUT}[\w.~-]`);
 const withStdinPath = (word: string): string => {
   if (DERIVED_NAME.test(word))
     refuseUsage(
-      `with --stdin, {} expands to ${STDIN_PATH}, so a build cannot use ` +
-        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; remove it from the arguments of the build`,
+      `with --stdin, {} expands to ${STDIN_PATH}, so the target cannot use ` +
+        `${printable(word.replaceAll(AFL_INPUT, '{}'))}; remove that argument`,
     );
   return word.replaceAll(AFL_INPUT, STDIN_PATH);
 };
@@ -72,7 +72,7 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
   if (settings.values !== null) refuseUsage('exploration needs files: pass the seeds with --input');
   if (settings.master.command.includes(AFL_INPUT))
     refuseUsage(`use {} as the input placeholder, not ${AFL_INPUT}`);
-  if (given.has('workdir')) refuseUsage('--workdir does not work in an exploration');
+  if (given.has('workdir')) refuseUsage('--workdir cannot be used in an exploration');
   if (values.prune === true && engine !== 'symcc') refuseUsage('--prune needs --engine symcc');
   if (given.has('hang-timeout') && values.coverage === undefined)
     refuseUsage('--hang-timeout needs --coverage');
@@ -85,7 +85,8 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
   const isShell = /(?:^|\/)(?:ba|da|z)?sh$/.test(withoutWrappers(settings.master.command)[0] ?? '');
   if (isShell && engine === 'symcc' && /^\S+$/.test(values.coverage ?? ''))
     refuseUsage(
-      `the command is a shell script, so --coverage must specify the build's arguments, as in '${values.coverage} {}'`,
+      "cannot infer the coverage build's arguments, because the command is a shell script; " +
+        `specify them, as in --coverage '${values.coverage} {}'`,
     );
 };
 

@@ -29,7 +29,11 @@ export const exportResults = async (
   try {
     await run.write(chosen);
   } finally {
-    warnOf('files that you wrote or changed were moved aside', typed, guard.moved);
+    warnOf(
+      'files that you wrote or changed were in the way of the export and were moved aside',
+      typed,
+      guard.moved,
+    );
   }
   const { repaired: mended } = guard;
   const { fresh, refused } = run;

@@ -35,11 +35,15 @@ export const checkExport = (typed: string, { output, dir, input }: Settings): vo
     join(output, name),
   );
   if ([dir, ...own].some((directory) => isWithin(root, directory) || isWithin(directory, root)))
-    refuseUsage(`--export: the job keeps its own files in ${root}; choose another directory`);
+    refuseUsage(
+      `--export: ${root} overlaps a directory where the job keeps its own files; ` +
+        'choose another directory',
+    );
   for (const directory of [input ?? []].flat())
     if (isWithin(root, resolve(directory)))
       refuseUsage(
-        `--export: ${root} is inside --input, so the next run would take its files as inputs`,
+        `--export: ${root} is inside --input, ` +
+          'so the next run would treat the exported files as inputs',
       );
   readManifest(root);
   withStoreError('export to', root, () =>

@@ -74,8 +74,8 @@ export const killWith = (text: string, isHeld = isMainThread): void => {
 
 export const killForHang = (cause: string, isHeld?: boolean): void =>
   killWith(
-    `flockstep: ${cause}; ended by SIGKILL (137). ` +
-      'Stored results are safe, and other masters or the next run take over. [E_CONTROL]\n',
+    `flockstep: ${cause}; this process is killing itself (SIGKILL, exit status 137). ` +
+      'Stored results are safe, and other masters or the next run will take over. [E_CONTROL]\n',
     isHeld,
   );
 

@@ -181,7 +181,8 @@ export const exitWith = async (code: number): Promise<never> => {
     ? `the file system call ${call.name} on ${printable(call.target.path)}`
     : 'a file system call';
   killWith(
-    `flockstep: ${what} has not returned; ended by SIGKILL (137) instead of exiting with status ${code}\n`,
+    `flockstep: ${what} has not returned; this process is killing itself ` +
+      `(SIGKILL, exit status 137) instead of exiting with status ${code}\n`,
   );
   return new Promise<never>(() => undefined);
 };

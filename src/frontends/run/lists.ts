@@ -47,7 +47,10 @@ const readAll = async (path: string, bytesMax: number): Promise<Buffer | null> =
 
 const readStream = async (path: string): Promise<Buffer> =>
   (await readAll(path, STREAM_BYTES_MAX).catch(asStoreError('read', shownAs(path)))) ??
-  refuseUsage(`the list is larger than ${STREAM_BYTES_MAX / 2 ** 20} MiB: write it to a file`);
+  refuseUsage(
+    `the list read from ${shownAs(path)} is larger than ${STREAM_BYTES_MAX / 2 ** 20} MiB; ` +
+      'save it to a file and pass that file instead',
+  );
 
 const readFile = async (path: string): Promise<Buffer> => {
   renewName(path);
@@ -79,7 +82,8 @@ const listFilesOf = (settings: Settings): string[] => {
   const { input, nullSeparated, values } = settings;
   checkPaths(settings);
   const files = values === null ? [] : filesOf(values).filter((file) => file !== '-');
-  for (const file of files) if (!isRegular(file)) refuseUsage(`${file}: is not a file or a pipe`);
+  for (const file of files)
+    if (!isRegular(file)) refuseUsage(`${file} is not a regular file or a pipe`);
   const lists = parseInputSources(input, nullSeparated).filter((source) => source.kind === 'list');
   return [...new Set([...files, ...lists.map(({ path }) => path)].map((path) => resolve(path)))];
 };
@@ -103,7 +107,7 @@ export const readLists = async (
   const settings = withoutPipes(given);
   const files = listFilesOf(settings);
   if (files.length + streams.size > LISTS_MAX)
-    refuseUsage(`submit stores at most ${LISTS_MAX} lists: join them into fewer files`);
+    refuseUsage(`too many input lists (the limit is ${LISTS_MAX}); combine them into fewer files`);
   const inputs: CheckedInput[] = [];
   for (const path of streams) {
     const own = STDIN.test(path) || path === '-' ? standardInput : undefined;
@@ -133,6 +137,9 @@ export const withRepeatableLists = async (
   if (only === undefined || copies !== undefined) return settings;
   if (![...typed, ...(values === null ? [] : filesOf(values))].some(isStream)) return settings;
   if (master.size > 1)
-    refuseUsage('--only with several masters cannot read a pipe: write the list to a file');
+    refuseUsage(
+      'with --only, several masters cannot read the input list from a pipe; ' +
+        'write the list to a file',
+    );
   return (await readLists(settings, typed)).settings;
 };

@@ -63,7 +63,9 @@ export class MetricsAndNotify {
       const { done, failed, pending, running, campaign } = mergeFigures([...this.known.values()]);
       this.notifier?.notify({
         event: 'alone',
-        message: `flockstep: the masters of all other hosts were lost: ${message.lost}; the job continues without them`,
+        message:
+          `flockstep: the masters on all other hosts were lost (${message.lost}); ` +
+          'the job continues on one host',
         counts: { done, failed, left: pending + running },
         exitStatus: null,
         campaign,

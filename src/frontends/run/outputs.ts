@@ -59,7 +59,8 @@ export const requestedOutput = (
   if (tag && !print) refuseUsage('--tag requires --print');
   if (keepOrder && !isOnePlace)
     refuseUsage(
-      '--keep-order needs `run` on one host, because independently started masters cannot merge their output',
+      '--keep-order works only with `flockstep run` on a single host, ' +
+        'because independently started masters cannot merge their output',
     );
   return print || joblog !== null ? { print, keepOrder, tag, joblog } : null;
 };

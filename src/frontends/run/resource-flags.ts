@@ -50,15 +50,17 @@ export const workersThatFit = (
   const among = (masters: number): string => (masters === 1 ? '' : ` for ${masters} masters`);
   if (memory !== undefined) {
     const cause =
-      `each needs ${sizeText(memory)} of memory, ` +
+      `each command needs ${sizeText(memory)} of memory, ` +
       `but only ${sizeText(capacity.memory)} are available here${among(capacity.masters)}`;
     const count = Math.floor(capacity.memory / memory / capacity.masters);
-    if (count === 0) refuse(`no command can run: ${cause}`);
+    if (count === 0) refuse(`not enough memory: ${cause}`);
     lower(count, cause);
   }
   if (gpus !== undefined) {
     const { deviceMasters = capacity.masters } = capacity;
-    const cause = `each needs ${Number(gpus.toFixed(3))} of the ${capacity.devices} GPUs here${among(deviceMasters)}`;
+    const cause =
+      `each command needs ${Number(gpus.toFixed(3))} ` +
+      `of the ${capacity.devices} GPUs available here${among(deviceMasters)}`;
     if (capacity.devices === 0)
       refuse('--gpus-per-item: no GPU is available on this host or in this batch job');
     if (capacity.devices < gpus)

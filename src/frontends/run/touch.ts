@@ -101,7 +101,10 @@ const checkJob = async (settings: Settings): Promise<void> => {
   if (job?.directory.existsNow(layout.coverage(job.view.epoch)) === true)
     refuseUsage(NOT_IN_EXPLORATION);
   if (job === null && master.makes === undefined)
-    refuseUsage(`${outputAsTyped} holds no job; to adopt existing output, declare it with --makes`);
+    refuseUsage(
+      `--touch found no job in ${outputAsTyped}; ` +
+        'to adopt existing files as results, declare them with --makes',
+    );
   const program = await programFromSetup(settings, job);
   if (program !== null)
     refuseUsage(
@@ -163,14 +166,15 @@ const linesOf = (
   const counts = [
     `${accepted} ${would}accepted${edited > 0 ? ` (${edited} with edited output)` : ''}`,
     `${adopted} ${would}adopted`,
-    `${untouched} untouched${untouched > left.length ? ` (${untouched - left.length} already up to date)` : ''}`,
+    `${untouched} skipped` +
+      (untouched > left.length ? ` (${untouched - left.length} already up to date)` : ''),
   ];
   return [
     ...list(isDry ? 'would accept' : 'accepted', isVerbose ? taken : groupedByReason(taken)),
     ...(isDry || isVerbose || only !== undefined
       ? list(isDry ? 'would adopt' : 'adopted', withAction(items, 'adopt'))
       : []),
-    ...list('untouched', left),
+    ...list('skipped', left),
     `${plural(accepted + adopted + untouched, 'item')}: ${counts.join(', ')}; nothing was run`,
   ];
 };

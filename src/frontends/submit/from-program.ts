@@ -38,11 +38,12 @@ const FORBIDDEN_FLAG = /^(-h|--(dry-run|help|output|dir)?)(=|$)/;
 
 const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpec => {
   const { command, output, dir, nodes, time, include, exclude, flags = [] } = options;
-  if (typeof output !== 'string') refuseUsage('submit needs the path of an output directory');
+  if (typeof output !== 'string')
+    refuseUsage('submit() requires `output`, the path of the output directory');
   if (![command, flags].every(Array.isArray))
-    refuseUsage('command and flags must be string arrays');
+    refuseUsage('`command` and `flags` must be arrays of strings');
   const forbidden = flags.find((word) => FORBIDDEN_FLAG.test(word));
-  if (forbidden !== undefined) refuseUsage(`flags must not include ${forbidden}`);
+  if (forbidden !== undefined) refuseUsage(`\`flags\` must not include ${forbidden}`);
   const named: JobFlags = {
     output,
     dir,
@@ -59,7 +60,7 @@ const specOf = (options: SubmitOptions, { paths, values }: GivenSources): JobSpe
   };
   const words = [...flagArguments(named), ...flags, ...command];
   if (words.some((word) => typeof word !== 'string' || word.includes('\0')))
-    refuseUsage('the elements of command and flags must be strings without a NUL character');
+    refuseUsage('the elements of `command` and `flags` must be strings without a NUL character');
   const spec = fromArguments('submit', [...flags, '--', ...command]);
   return { ...spec, flags: joinFlags(named, spec.flags) };
 };
@@ -89,7 +90,7 @@ export const submit = async (options: SubmitOptions): Promise<Job> => {
     readSpec('submit', specOf(options, sources), variables),
   );
   if (parsed.values['dry-run'] === true)
-    refuseUsage('FLOCKSTEP_DRY_RUN is set, so nothing is submitted');
+    refuseUsage('submit() does not support dry runs; unset FLOCKSTEP_DRY_RUN');
   const lines = [...warnings, ...findUnusedOptions(parsed)].map((text) => `warning: ${text}`);
   const warn = (text: string): void => void lines.push(text);
   try {

@@ -38,6 +38,9 @@ export const validateFirstNode = async (
   const found = optionThatKeepsLocal(mount, node.lock);
   if (found === null || !(await hasOtherNodes(submission, node))) return null;
   const { cause, remedy } = DIAGNOSES[found.code];
-  const refused = `host ${host} cannot start a multi-node job unless you pass --lock names`;
-  return new FlockstepError('E_NOT_QUALIFIED', `${refused}: ${cause} (${found.detail}) ${remedy}`);
+  const refused = `host ${host} cannot start a multi-node job unless you pass \`--lock names\``;
+  return new FlockstepError(
+    'E_NOT_QUALIFIED',
+    `${refused}. ${cause.replace(/\.$/, '')} (${found.detail}). ${remedy}`,
+  );
 };

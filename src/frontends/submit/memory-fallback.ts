@@ -30,7 +30,8 @@ const warnOfLess = ({ jobs, warn }: SubmitOrder, options: Options, cause: string
   const given =
     instead.length === 0 ? "get the site's default memory" : `ask for ${instead.join(' ')}`;
   warn(
-    `warning: the site rejected the request for all memory on a node (${cause}), so the batch jobs ${given}; ` +
+    `warning: the batch system rejected the request for all of a node's memory (${cause}), ` +
+      `so the batch jobs ${given} instead; ` +
       'use --batch-option to request a different amount',
   );
 };

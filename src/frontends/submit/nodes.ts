@@ -79,8 +79,8 @@ export const continuesSubmission = async (
   const held = isPaused ? 'a paused job' : plural(present, 'batch job');
   throw new FlockstepError(
     'E_IN_USE',
-    `${order.settings.outputAsTyped} has ${held} with different inputs, ` +
-      'options or command (`flockstep stop` cancels them, `flockstep wait` waits for them)',
+    `${order.settings.outputAsTyped} already has ${held} with different inputs, ` +
+      'options or command (`flockstep stop` cancels that work; `flockstep wait` waits for it)',
   );
 };
 
@@ -105,8 +105,8 @@ const requestNodes = async (
   const part =
     count < nodes
       ? `the job continues with ${count} of ${nodes} nodes`
-      : 'the state of the queue is unknown';
-  order.warn(`warning: ${part}: ${trouble.message}; run the same command again to retry`);
+      : 'the batch jobs in the queue could not be checked or updated';
+  order.warn(`warning: ${part} (${trouble.message}); run the same command again to retry`);
   return submitted;
 };
 

@@ -65,7 +65,7 @@ export class Recall {
     const { submission, options } = this;
     const recalls = Math.ceil(pending / options.workers);
     const logSubmitted = (id: string): void =>
-      options.log(`there is new work: submitted batch job ${id}`);
+      options.log(`submitted batch job ${id}, because items are waiting to run`);
     const wanted = await submission.wanted();
     if (wanted === null)
       return (await recallReleasedNodes(submission, recalls)).forEach(logSubmitted);

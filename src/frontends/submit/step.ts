@@ -74,8 +74,8 @@ export const registerWithUpstreamJobs = async (
     await registerDownstreamStep(upstream.directory, directory).catch((error: unknown) => {
       ignoreFailure(error);
       warn(
-        `warning: ${upstream.name} cannot start this step automatically, ` +
-          `so you may need to start it with \`flockstep resume\`: ${messageOf(error)}`,
+        `warning: could not arrange for step ${upstream.name} to start this step ` +
+          `(${messageOf(error)}); you may need to start this step with \`flockstep resume\``,
       );
     });
 };

@@ -58,7 +58,10 @@ const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promis
 };
 
 const concurrentSubmitError = ({ settings }: SubmitOrder): FlockstepError =>
-  new FlockstepError('E_IN_USE', `another submit is running in ${settings.outputAsTyped}`);
+  new FlockstepError(
+    'E_IN_USE',
+    `another \`flockstep submit\` is running in ${settings.outputAsTyped}`,
+  );
 
 /**
  * Ends the previous submission and stores a new one. `seen` is the submission that was the latest
@@ -145,8 +148,9 @@ const refuseEmptyRepeat = (
   if (!isEmpty || last?.isClosed !== false) return;
   throw new FlockstepError(
     'E_IN_USE',
-    `standard input is empty, but ${settings.outputAsTyped} has an unfinished submission ` +
-      '(`flockstep resume` continues it with its stored list, `flockstep stop` ends it)',
+    'standard input is empty, so this command would replace the unfinished submission in ' +
+      `${settings.outputAsTyped} with an empty list of inputs. ` +
+      'To continue that submission, run `flockstep resume`; to end it, run `flockstep stop`',
   );
 };
 

@@ -28,7 +28,7 @@ export const EXIT_STATUSES: readonly ExitStatus[] = [
   { code: 67, meaning: '`gc --retire` could not move the job away, because a file is in the way' },
   { code: 66, meaning: '`gc` could not remove a file or directory' },
   { code: 64, meaning: 'the value of --epoch is malformed, or the directory holds another job' },
-  { code: 78, meaning: 'a limit on open files or processes is too low to start' },
+  { code: 78, meaning: 'the limit on open files or processes is too low' },
   { code: 2, meaning: 'usage: the command line or an option is invalid' },
   { code: 77, meaning: '--stop-on-finding stopped the job at a new crash or hang' },
   { code: 76, meaning: 'a request to the masters was not answered: its outcome is unknown' },

@@ -79,7 +79,7 @@ class Session {
     const elapsedMs = Math.round(performance.now() - beganMs);
     this.readings.push({ probe, outcome: 'failed', figure: `no response for ${limit}`, elapsedMs });
     this.diagnoses.push(
-      createDiagnosis('does-not-answer', `${probe} did not return within ${limit}`),
+      createDiagnosis('does-not-answer', `the '${probe}' check did not finish within ${limit}`),
     );
     if (this.createdPath !== null)
       this.diagnoses.push(createDiagnosis('left-behind', this.createdPath));
@@ -129,12 +129,12 @@ export const examineDirectory = async (options: ExamineOptions): Promise<Directo
   // A child that exits without a final message has not cleaned up.
   if (hasDied && createdPath !== null) await removeGradually(createdPath).catch(ignoreFailure);
   if (options.stop.aborted)
-    throw new FlockstepError('E_INTERRUPTED', 'interrupted before all probes finished');
+    throw new FlockstepError('E_INTERRUPTED', 'interrupted before all checks finished');
   if (last?.kind === 'error') throw new FlockstepError(knownCode(last.code), last.message);
   if (hasDied)
     throw new FlockstepError(
       'E_INVARIANT',
-      `the process running the probes exited early (${startError?.message ?? signal ?? status})`,
+      `the process running the checks exited early (${startError?.message ?? signal ?? status})`,
     );
   return { mount, peerMount, readings, diagnoses };
 };

@@ -79,7 +79,10 @@ const expectAnswer = (
   if (answer === wanted) return;
   const text = answerText(answer);
   if (typeof answer !== 'string') throw new ProbeFailure(lockFailureCode(text), text);
-  throw new ProbeFailure(otherwise, `lock attempt by another process: ${text}`);
+  throw new ProbeFailure(
+    otherwise,
+    `another process tried the lock: expected '${wanted}', got '${text}'`,
+  );
 };
 
 const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
@@ -90,7 +93,9 @@ const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const answer = await withFlockHeld(lockFile, () => witness.ask(timeoutMs));
   expectAnswer(answer, 'contended', 'lock-granted-twice');
   return {
-    figure: `the lock excluded another process, ${formatMilliseconds(performance.now() - startedMs)}`,
+    figure:
+      `the lock excluded another process ` +
+      `(${formatMilliseconds(performance.now() - startedMs)})`,
   };
 };
 

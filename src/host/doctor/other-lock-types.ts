@@ -54,7 +54,9 @@ const checkFcntl = async (
       return witness.ask(timeoutMs);
     });
     if (answer !== 'contended')
-      throw new Error(`lock attempt by another process: ${answerText(answer)}`);
+      throw new Error(
+        `another process tried the lock: expected 'contended', got '${answerText(answer)}'`,
+      );
     const free = await askUntilFree(witness, timeoutMs);
     if (free !== 'acquired')
       throw new Error(`could not acquire the lock after it was released: ${answerText(free)}`);

@@ -126,7 +126,7 @@ export const measureWriteModes = async (here: string, there: string) => {
 
 export const formatRoundTrips = ({ rounds, medianMs, maxMs, isBlind }: RoundTrips): string =>
   isBlind
-    ? `not seen within ${ROUND_DEADLINE_MS / 1000} s (round ${rounds + 1})`
+    ? `write not visible within ${ROUND_DEADLINE_MS / 1000} s (round trip ${rounds + 1})`
     : `${formatMilliseconds(medianMs)} (slowest of ${rounds}: ${formatMilliseconds(maxMs)})`;
 
 /** Creates an empty file. */

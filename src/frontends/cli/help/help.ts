@@ -140,8 +140,8 @@ const environmentLines = (command: CommandSpec, width: number): string[] => {
   const except =
     unread.length === 0 ? '' : ` except ${unread.map((name) => `--${name}`).join(', ')}`;
   const text =
-    `Each option${except} is also read from the environment ` +
-    `(--${example} is ${environmentName(example)}); the command line takes precedence.`;
+    `Each option${except} can also be set in the environment ` +
+    `(${environmentName(example)} for --${example}); the command line takes precedence.`;
   return [...wrap(text, width), ''];
 };
 

@@ -19,13 +19,17 @@ export const add = async (parsed: Parsed): Promise<number> => {
   const { inputs, values, command: words } = sourcesOfItems(parsed);
   const hasInputs = inputs.length > 0 || values !== null;
   if (!hasInputs && !retryFailed)
-    refuseUsage('add requires --input, --each-line, --table, ::: VALUE..., or --retry-failed');
+    refuseUsage(
+      '`flockstep add` requires --input, --each-line, --table, ::: VALUE..., or --retry-failed',
+    );
   if (words.length > 1)
     refuseUsage(
-      `add takes one kind of input and no command, but got the extra argument ${JSON.stringify(words[1])}`,
+      `unexpected argument ${JSON.stringify(words[1])}: ` +
+        '`flockstep add` takes one kind of input and no command',
     );
   const dirs = changeableDirs(locateJob(words[0], namedDirs(parsed)));
-  if (dirs.output === null) refuseUsage('add needs the output directory of the job: pass --output');
+  if (dirs.output === null)
+    refuseUsage("`flockstep add` needs the job's output directory: pass --output");
   const files = fileOptionsOf(inputs, parsed.values, workingDirectory());
   const host = { ...files, dir: dirs.dir, output: dirs.output, values };
   return steer(parsed, dirs, (job) => addItems(job, hasInputs ? host : null, retryFailed));
@@ -36,7 +40,8 @@ export const cancel = async (parsed: Parsed): Promise<number> => {
   const queries = [...rest, ...parsed.operands.slice(1)];
   if (queries.length === 0)
     refuseUsage(
-      `no items given to cancel in ${dirs.output ?? dirs.dir}; use \`flockstep stop\` to stop the whole job`,
+      `specify which items to cancel in ${dirs.output ?? dirs.dir}, ` +
+        'or use `flockstep stop` to stop the whole job',
     );
   return steer(parsed, dirs, (job) => cancelItems(job, queries));
 };
