@@ -337,6 +337,8 @@ export interface DeclaredDetails {
    * not name the flockstep flag through which the option was passed.
    */
   readonly batchOptionFault?: string;
+  /** Advice to print instead of the code's general advice. Null if the message needs none. */
+  readonly remedy?: string | null;
 }
 
 /** Additional facts about an error. Undeclared keys are informational only. */

@@ -178,9 +178,8 @@ export const printWarning = (text: string): void => void printNotice(`warning: $
 export const errorLine = (error: FlockstepError, command?: string): string => {
   const message = printable(error.message);
   const sentence = /[.?]$/.test(message) ? message : `${message}.`;
-  const { remedy } = error.details;
-  const advice = typeof remedy === 'string' ? printable(remedy) : remedyOf(error.code, command);
-  return `flockstep: ${sentence}${advice === null ? '' : ` ${advice}`} [${error.code}]`;
+  const { remedy = remedyOf(error.code, command) } = error.details;
+  return `flockstep: ${sentence}${remedy === null ? '' : ` ${printable(remedy)}`} [${error.code}]`;
 };
 
 /** The error line, wrapped to the width of a terminal, with a final newline. */

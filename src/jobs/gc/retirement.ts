@@ -49,6 +49,10 @@ const rootOf = (directory: SharedDirectory): string =>
 
 export const inUse = (text: string): FlockstepError => new FlockstepError('E_IN_USE', text);
 
+/** For a job that is idle but still needed, where the advice to wait for a run would mislead. */
+export const stillNeeded = (text: string): FlockstepError =>
+  new FlockstepError('E_IN_USE', text, { details: { remedy: null } });
+
 export const checkNoneLive = (root: string, { live }: Survey): void => {
   if (live.length > 0) throw inUse(`${root} is in use by ${plural(live.length, 'live master')}`);
 };
@@ -72,7 +76,7 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
   const { pending, leased, committing } = countsOf(states);
   const aside = open - pending - leased - committing;
   const refuseUnlessForced = (reason: string): void => {
-    if (!isForced) throw inUse(`${reason}; pass --unfinished to retire the job anyway`);
+    if (!isForced) throw stillNeeded(`${reason}; pass --unfinished to retire the job anyway`);
   };
   const left = `${plural(open, 'item')} left${aside > 0 ? ` (${aside} set aside)` : ''}`;
   if (open > 0) refuseUnlessForced(`the job has ${left} and can be resumed`);
@@ -84,7 +88,7 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
       `an unfinished iterate() computation can be resumed after round ${iteration.state.round}`,
     );
   if (committing > 0)
-    throw inUse(
+    throw stillNeeded(
       `cannot retire the job in ${root}, because ${plural(committing, 'result')} must still be ` +
         'saved to the output directory; resume the job first (you need not let it finish)',
     );

@@ -29,7 +29,7 @@ import { addUsage, noUsage, measureTree } from './usage.ts';
 import { linkedFrom } from '../../host/fs/job-links.ts';
 import { writeNewFile } from '../../host/fs/durable.ts';
 import { FOR_PEOPLE } from '../../base/ports/log.ts';
-import { inUse } from './retirement.ts';
+import { inUse, stillNeeded } from './retirement.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
@@ -178,7 +178,7 @@ export class StoreCollection {
     const isLinked =
       dirname(directory.root) !== output.root || linkedFrom(output.root, 'output') !== null;
     if (isLinked && [...store.epochs].some((epoch) => !own.has(stageOwnerOf(epoch))))
-      throw inUse(
+      throw stillNeeded(
         `${output.root} also holds results of a job with a different --dir, so gc removes no results`,
       );
   }
