@@ -350,3 +350,19 @@ describe('files that inspect cannot interpret', () => {
     assert.match(readFileSync(path, 'utf8'), /\\u001b/);
   });
 });
+
+test('inspect describes the origin of a declared output in both record versions', async (context) => {
+  const path = join(temporaryDirectory(context), 'record.json');
+  const common = { path: 'out.txt', writer: INCARNATION, attempt: 1 };
+  const cases = [
+    [{ schema: 'flockstep-declared-output-v1', found: 'nothing' }, /was created by this job/],
+    [{ schema: 'flockstep-declared-output-v1', found: 'foreign' }, /did not create/],
+    [{ schema: 'flockstep-declared-output-v2', origin: 'created' }, /was created by this job/],
+    [{ schema: 'flockstep-declared-output-v2', origin: 'foreign' }, /^out.txt existed before/],
+    [{ schema: 'flockstep-declared-output-v2', origin: 'unknown' }, /may have existed before/],
+  ] as const;
+  for (const [fields, headline] of cases) {
+    writeFileSync(path, sealRecord({ ...fields, ...common }));
+    assert.match((await lookedAt(context, path)).headline, headline);
+  }
+});
