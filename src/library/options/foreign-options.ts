@@ -17,16 +17,16 @@ const MEANINGS: readonly (readonly [string, Partial<Record<FlagName, string>>])[
     '--mem --memory --mem-per-cpu --mem-per-gpu --memfree --memsuspend',
     {
       'memory-per-item': 'the memory that each command needs',
-      'batch-option': 'an option of the batch job',
+      'batch-option': 'batch system options such as --mem',
     },
   ],
   [
     '--cpus-per-task --cpus --threads -c',
-    { 'cpus-per-item': 'the CPUs per command', cpus: 'the CPUs per batch job' },
+    { 'cpus-per-item': 'the number of CPUs per command', cpus: 'the number of CPUs per batch job' },
   ],
   [
     '--gres --gpus --gpus-per-task --gpus-per-node -G',
-    { 'gpus-per-item': 'the GPUs per command', gpus: 'the GPUs per batch job' },
+    { 'gpus-per-item': 'the number of GPUs per command', gpus: 'the number of GPUs per batch job' },
   ],
   ['--retries', { 'max-attempts': 'the number of attempts per item' }],
   ['-p', { partition: 'the partition' }],
@@ -55,10 +55,10 @@ export const hintForOption = (
   if (advice === undefined || takesCommand !== true) return own;
   const named = Array.from(advice.matchAll(/(?<!\S)--([a-z-]+)/g), ([, flag]) => flag as FlagName);
   if (!named.every((flag) => flags.includes(flag)))
-    return own ?? 'this command has no equivalent option';
-  const guess = `if you mean GNU parallel’s ${name}: ${advice}`;
+    return own ?? 'this flockstep command has no equivalent';
+  const guess = `If you meant GNU parallel’s ${name}, ${advice}`;
   // For `submit`, a single letter is more likely an option of the batch system.
   if (flags.includes('batch-option') && name.length === 2)
-    return own ?? `--batch-option sets an option of the batch job; ${guess}`;
-  return own === null ? advice : `${own}; ${guess}`;
+    return own ?? `to pass it to the batch system, write --batch-option='${name} …'. ${guess}`;
+  return own === null ? advice : `${own}. ${guess}`;
 };

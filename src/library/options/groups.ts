@@ -57,7 +57,8 @@ export const checkGroups = (parsed: Parsed, combinations: readonly string[]): vo
     );
   if (values.input !== undefined && (values.feedback === true || isExploring(parsed)))
     refuseUsage(
-      '::: conflicts with --feedback or an exploration, because generated files have no column values',
+      '--input cannot be combined with ::: when you use --feedback or run an exploration, ' +
+        'because the files that the command generates would have no ::: values',
     );
 };
 

@@ -56,8 +56,8 @@ export const itemNeedsOf = (
   if (first === undefined) return null;
   if (values.input !== undefined)
     refuseUsage(
-      `--${first.flag} {${first.column}} refers to a column, but --input files have no columns: ` +
-        'list the files and their values in a CSV file, and pass it to --table',
+      `--${first.flag} {${first.column}} refers to a column, but --input files have no columns. ` +
+        'List the files and their values in a CSV file, and pass it to --table',
     );
   const amount = (flag: NeedFlag, share: number): number =>
     isColumn(values[flag]) ? Math.min(Number.MAX_SAFE_INTEGER, Math.floor(share)) : 0;

@@ -21,15 +21,16 @@ export const limitOptionsOf = (
   const enforces = typed.has('enforce-memory') && values['enforce-memory'] === true;
   if (isExploring(parsed) && (enforces || memoryPerItemBytes.length > 1))
     refuseUsage(
-      'an exploration does not support --enforce-memory or a list for --memory-per-item; use --memory-limit',
+      'an exploration does not support --enforce-memory or multiple --memory-per-item values; ' +
+        'use --memory-limit to limit memory instead',
     );
   if (enforces && values['memory-per-item'] === undefined)
     refuseUsage('--enforce-memory needs --memory-per-item, which sets the limit');
   const isSearch = isExploring(parsed) || (values.feedback && parsed.command.name !== 'agent');
   if (laterTimeoutsMs.length > 0 && isSearch === true)
     refuseUsage(
-      '--timeout takes one value, not a list, with --feedback or in an exploration, ' +
-        'because a timeout does not count as a failure there',
+      '--timeout takes one value in an exploration or with --feedback, ' +
+        'because an item that times out does not count as failed and is not retried',
     );
   return {
     ...(laterTimeoutsMs.length > 0 && { laterTimeoutsMs }),

@@ -7,18 +7,19 @@ import type { FlagName } from './flags.ts';
  */
 export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: string])[] = [
   // Inputs
-  ['-a --arg-file --argfile', '--each-line FILE treats each line as an item'],
+  ['-a --arg-file --argfile', 'use --each-line FILE to make each line of a file an item'],
   [
     '-C --colsep --col-sep --csv',
-    '--table FILE splits lines at commas, semicolons, tabs or vertical bars; ' +
-      'with --no-header, the values are {1}, {2} and so on',
+    'use --table FILE, which splits lines at commas, semicolons, tabs or vertical bars. ' +
+      'With --no-header, the columns are {1}, {2} and so on',
   ],
-  ['--skip-first-line', '--table FILE takes the first line as the names of the columns'],
+  ['--skip-first-line', 'use --table FILE, which reads the first line as column names'],
   [
     '-d --delimiter',
-    '--each-line FILE splits at line ends, or with -0 at NUL; convert other delimiters with tr',
+    'use --each-line FILE, which splits at newlines (or at NUL with -0). ' +
+      'Convert other delimiters with `tr` first',
   ],
-  ['--link --xapply', ':::+ pairs values, as in ::: a b :::+ 1 2'],
+  ['--link --xapply', 'use :::+ to pair values, as in `::: a b :::+ 1 2`'],
   [
     '-n -N -L -l -m -X -s -x --xargs --max-args --max-replace-args --max-lines --max-chars --exit',
     'flockstep runs one command per item, and cannot pass several items to one command',
@@ -26,82 +27,87 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
   [
     '--pipe --spreadstdin --pipepart --pipe-part --block --block-size --block-timeout --recstart --recend ' +
       '--regexp --remove-rec-sep --rrs --round-robin --round --cat --fifo --tee --shard --bin',
-    'flockstep does not split a stream; create files with split, and pass their directory as --input',
+    'flockstep does not split a stream. ' +
+      'Divide the data into files with `split`, and pass their directory to --input',
   ],
   [
     '-E -e --eof --filter --shuf --trim',
-    'flockstep has no such option; prepare the list with another tool, and pipe it to --each-line -',
+    'prepare the list of inputs with another tool, and pipe it to `--each-line -`',
   ],
   [
     '-r --no-run-if-empty',
-    'omit this option: flockstep never runs a command for an empty line or list',
+    'omit it, because flockstep never runs a command for an empty line or list',
   ],
 
   // The command
-  ['-i --replace', '{} is replaced by default; to use a different placeholder, pass -I STRING'],
+  ['-i --replace', 'use the default placeholder {}, or choose another with -I STRING'],
   [
     '--plus --rpl --parens --bnr --bner --dnr --er',
-    `flockstep does not support additional placeholders; ` +
-      `edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
+    `flockstep does not support additional placeholders. ` +
+      `Edit the value in a shell, as in sh -c 'echo "\${1%.fq.gz}"' sh {}`,
   ],
-  ['-q --quote', 'omit this option: flockstep runs commands directly, without a shell'],
-  ['--env --record-env --session', 'omit this option: commands inherit all exported variables'],
-  ['--process-slot-var', 'use $FLOCKSTEP_WORKER for the slot number, which starts at 1'],
-  ['--nice', 'put nice before the command, as in nice -n 10 CMD'],
+  ['-q --quote', 'omit it, because flockstep runs commands directly, without a shell'],
+  ['--env --record-env --session', 'omit it, because commands inherit all exported variables'],
+  ['--process-slot-var', 'read the slot number from $FLOCKSTEP_WORKER, which counts from 1'],
+  ['--nice', 'put `nice` before your command, as in `nice -n 10 CMD`'],
   [
     '--tmpdir --tempdir',
-    'output is stored below --output, and {scratch} is a temporary directory for the command',
+    'use {scratch} to give the command a temporary directory, ' +
+      'or --output to choose where its output is stored',
   ],
   [
     '-p --interactive',
-    'flockstep does not prompt before running a command; --dry-run shows the commands',
+    'flockstep does not prompt before running a command. Use --dry-run to preview the commands',
   ],
   ['--open-tty --tty --tmux --tmuxpane', 'flockstep does not give commands a terminal'],
 
   // Limits and failures
-  ['-P --max-procs', '-j N sets the number of commands that run at once'],
+  ['-P --max-procs', 'use -j N to set the number of commands that run at once'],
   [
     '--load --noswap --limit',
-    'flockstep does not throttle by system load; -j and --memory-per-item limit the commands that run at once',
+    'flockstep does not throttle by system load. ' +
+      'Use -j or --memory-per-item to limit how many commands run at once',
   ],
   [
     '--halt --halt-on-error',
-    '--max-failures 1 stops the run after a failed item; no option stops it after a success',
+    'use --max-failures 1 to stop at the first failed item. ' +
+      'There is no option to stop at the first success',
   ],
   [
     '--resume',
-    'omit this option: repeating the command line resumes the job and runs only the unfinished items',
+    'omit it. Repeating the command line resumes the job and runs only the unfinished items',
   ],
-  ['--resume-failed', '--retry-failed runs the failed and the unfinished items'],
-  ['--termseq --term-seq', '--shutdown-grace sets the time between TERM and KILL'],
-  ['--wait', '`flockstep wait JOB` waits until a job has finished'],
+  ['--resume-failed', 'use --retry-failed to run both failed and unfinished items'],
+  ['--termseq --term-seq', 'use --shutdown-grace to set the time between SIGTERM and SIGKILL'],
+  ['--wait', 'use `flockstep wait DIR` to wait for a job to finish'],
 
   // Output
-  ['--group', '--print prints the whole output of each command when it exits'],
+  ['--group', 'use --print to show each command’s output in one piece when it exits'],
   [
     '-u --ungroup --line-buffer --line-buffered --linebuffer --lb --latest-line --ll',
-    '--print prints the output of a command when it exits, and `flockstep logs -f JOB ITEM` while it runs',
+    'use --print to show a command’s output when it exits, ' +
+      'or `flockstep logs -f DIR ITEM` to follow it while the command runs',
   ],
   [
     '--tagstring --tag-string --ctag --ctagstring',
-    '--print --tag puts the name of the item before each line, and --name sets that name',
+    'use --print --tag to prefix each line with the item’s name, and --name to set that name',
   ],
   [
     '--files --output-as-files --res --result',
-    '--export DIR writes the output of each item to files',
+    'use --export DIR to write each item’s output to files',
   ],
-  ['--jl', '--joblog FILE writes the job log'],
+  ['--jl', 'use --joblog FILE to write a job log'],
   [
     '-t -v --dryrun --dr --shellquote --shell-quote',
-    '--dry-run prints the commands without running them',
+    'use --dry-run to print the commands without running them',
   ],
   [
     '--bar --eta --total-jobs --total',
-    'progress is shown by default, and --progress sets the format',
+    'omit it, because progress is shown by default. Use --progress to choose the format',
   ],
   [
     '--will-cite --no-notice --citation --gnu --plain --silent --no-keep-order',
-    'omit this option: flockstep does not need it',
+    'omit it, because flockstep does not need it',
   ],
 
   // Other hosts
@@ -109,12 +115,12 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
     '-S -M --sshlogin --sshloginfile --slf --ssh --sshdelay --ssh-delay --controlmaster --filter-hosts ' +
       '--hostgroups --hgrp --onall --nonall --sqlmaster --sql-master ' +
       '--sqlworker --sql-worker --sqlandworker --sql-and-worker',
-    'flockstep does not connect to hosts; ' +
-      'start `flockstep master` on hosts that share a directory, or use `flockstep submit`',
+    'flockstep does not connect to other hosts. ' +
+      'Start `flockstep master` on hosts that share a directory, or use `flockstep submit`',
   ],
   [
     '--transfer --transferfile --transfer-file --tf --return --trc --cleanup --basefile --bf --rsync-opts',
-    'flockstep does not copy files between hosts; put the files in a directory that all hosts share',
+    'flockstep does not copy files between hosts. Put them in a directory that all hosts share',
   ],
 
   [
@@ -128,7 +134,7 @@ export const PARALLEL_OPTIONS: readonly (readonly [spellings: string, advice: st
  * Returns a hint for an invalid value that GNU parallel would accept for its flag of the same name.
  */
 export const hintForValue = (name: FlagName, value: string): string | null => {
-  if (name === 'results') return '--export DIR writes the output of each item to files';
+  if (name === 'results') return 'use --export DIR to write each item’s output to files';
   if (name === 'workers' && /^\+|%$/.test(value)) return 'omit -j to run one command per CPU';
   return null;
 };

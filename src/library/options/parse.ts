@@ -165,7 +165,8 @@ const checkOperands = (command: CommandSpec, operands: readonly string[]): void 
   if (command.takesCommand !== true) for (const each of operands) requireUtf8('the argument', each);
   if (operands.length >= minOperands && operands.length <= maxOperands) return;
   refuseUsage(
-    `${command.name} expects ${command.wants}; ${operands.length === 0 ? 'none' : operands.length} given`,
+    `\`${command.name}\` expects ${command.wants}, but got ${operands.length || 'no'} ` +
+      (operands.length === 1 ? 'argument' : 'arguments'),
   );
 };
 

@@ -31,7 +31,8 @@ const checkDeclaration = (
   context: PathContext,
 ): void => {
   const refuse = (why: string): never => refuseUsage(`--makes ${text}: ${why}`);
-  if (text.length > HOST_PATH_BYTES_MAX) refuseUsage('--makes: the path is too long');
+  if (text.length > HOST_PATH_BYTES_MAX)
+    refuseUsage(`the path given to --makes is longer than ${HOST_PATH_BYTES_MAX} characters`);
   if (
     placeholdersIn(parseMakes({ placeholder, makes: [text] })).some(
       ({ word }) => word === 'scratch',
@@ -77,7 +78,8 @@ export const pathOptionsOf = (
     refuseUsage(`--makes may be given at most ${DECLARATIONS_MAX} times`);
   if (makes.length > 0 && (isExploring(parsed) || values.feedback === true))
     refuseUsage(
-      '--makes conflicts with --feedback or an exploration, whose commands write to {out}',
+      '--makes cannot be used with --feedback or in an exploration; ' +
+        'have the command write its files to {out} instead',
     );
   for (const text of makes) checkDeclaration(text, values.placeholder, context);
   if (values.clean === true) checkCleaned(makes, values.placeholder);

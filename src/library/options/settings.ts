@@ -151,7 +151,8 @@ const membershipOfRun = (parsed: Parsed, launched: Launched, host: SettingsConte
     const { launcher, size } = launched.placement;
     if (given.has('masters') && values.masters !== size)
       return refuseUsage(
-        `--masters ${values.masters} is not allowed: ${launcher} started ${size} tasks, each of which is one master`,
+        `--masters ${values.masters} does not match the ${size} tasks that ${launcher} started. ` +
+          'Each task is one master, so omit --masters',
       );
     return membershipOfMaster(values, launched);
   }
@@ -196,8 +197,8 @@ const checkGlob = (input: string | undefined, operands: readonly string[]): void
   const isAlike = extname(input) !== '' && extname(input) === extname(program);
   if (!isAlike && dirname(program) === '.') return;
   refuseUsage(
-    `${JSON.stringify(program)} is an unexpected argument before --, probably because ` +
-      `the shell expanded a pattern; to select files by pattern, write --input DIR --include 'PATTERN'`,
+    `unexpected argument ${JSON.stringify(program)} before --, probably because the shell ` +
+      `expanded a pattern. To select files by pattern, write --input DIR --include 'PATTERN'`,
   );
 };
 
@@ -267,7 +268,10 @@ export const sourcesOfItems = (parsed: Parsed): Sources => {
   const spec = valuesSpecOf(values, combinations);
   if (spec?.kind !== 'combinations') return { inputs, values: spec, command, combinations };
   if (given.length > 0 && [...inputs, ...filesOf(spec)].filter((path) => path === '-').length > 1)
-    refuseUsage('only one list can come from standard input: pass the other list as a file');
+    refuseUsage(
+      'standard input (-) is given more than once, but only one list of inputs can be read ' +
+        'from it; pass the others as files',
+    );
   const hasPositions =
     spec.hasHeader === true && (values.from ?? values.placeholder ?? table) === undefined;
   return {

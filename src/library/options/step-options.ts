@@ -29,7 +29,8 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
       refuseUsage(`--with ${name}: {${name}} is already a placeholder, so choose a different name`);
     if (isExploring(parsed) || parsed.values.feedback === true)
       refuseUsage(
-        '--with conflicts with --feedback or an exploration: put the path of the file directly in the command instead',
+        '--with cannot be used with --feedback or in an exploration; ' +
+          'write the file’s path directly in the command instead',
       );
     shared.set(name, given);
   }
@@ -45,7 +46,7 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
     const alone = (['gather', 'group-by', 'allow-failed'] as const).find((name) => typed.has(name));
     return alone === undefined
       ? undefined
-      : refuseUsage(`--${alone} needs --from to specify the job whose results it applies to`);
+      : refuseUsage(`--${alone} requires --from, which names the earlier job to read results from`);
   }
   if (isExploring(parsed))
     refuseUsage(
@@ -54,11 +55,14 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
   for (const name of ['feedback', 'watch', 'once-per-content'] as const)
     if (values[name] === true)
       refuseUsage(
-        `--from and --${name} are mutually exclusive: the items come from the earlier job`,
+        `--from and --${name} are mutually exclusive, ` +
+          'because --from takes all items from the results of an earlier job',
       );
   if (groupBy === undefined) return { from, gathers: gather, allowsFailed };
   if (groupBy.length > COLUMN_CHARACTERS_MAX)
-    refuseUsage('--group-by: the column name is too long');
+    refuseUsage(
+      `the column name given to --group-by is longer than ${COLUMN_CHARACTERS_MAX} characters`,
+    );
   return { from, gathers: true, groupBy, allowsFailed };
 };
 
@@ -72,7 +76,7 @@ export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions |
   const { name: nameTemplate, input } = parsed.values;
   if ((options ?? shared[0] ?? nameTemplate) === undefined) return undefined;
   if ((options?.from.length ?? 0) + shared.length > JOBS_MAX)
-    refuseUsage(`--from and --with may be given at most ${JOBS_MAX} times`);
+    refuseUsage(`--from and --with may be given at most ${JOBS_MAX} times in total`);
   if (options === undefined && !hasValues) {
     if (nameTemplate !== undefined)
       refuseUsage(

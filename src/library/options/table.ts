@@ -148,13 +148,13 @@ const RUNS_COMMAND = {
   minOperands: 1,
   maxOperands: Infinity,
   takesCommand: true,
-  wants: 'a command to run on each item, after --',
+  wants: 'a command after --',
   legend: 'In CMD, {} is the input’s path, and {out} a directory for its result files.',
   topics: [TERMS, PLACEHOLDERS, VARIABLES],
   schema: 'flockstep-report-v1',
 } as const;
 
-const NO_OPERANDS = { operands: '', minOperands: 0, maxOperands: 0, wants: 'options only' };
+const NO_OPERANDS = { operands: '', minOperands: 0, maxOperands: 0, wants: 'only options' };
 
 const JOB_MEANINGS = {
   output: 'output directory of the job',
@@ -384,7 +384,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     basics: {
       size: 'total number of masters, unless a launcher sets it',
       rank: 'rank of this master (default: automatic)',
-      join: 'join the running masters, or start alone',
+      join: 'join the running masters, or start alone if there are none',
       create: 'create the directories if missing',
       input: 'the inputs (the other `run` options also apply)',
       output: 'where results go, the same on every host',
@@ -497,7 +497,7 @@ export const COMMANDS: readonly CommandSpec[] = [
     },
     basics: {
       size: 'total number of masters, unless a launcher sets it',
-      join: 'join the running masters, or start alone',
+      join: 'join the running masters, or start alone if there are none',
       create: 'create the directories if missing',
       dir: 'coordination directory (default: .flockstep in the output)',
       output: 'where results go, the same on every host',
