@@ -151,7 +151,8 @@ export const warnOfUnknownOptions = (options: object): void => {
       known.toLowerCase().startsWith(name.toLowerCase().replaceAll('_', '')),
     );
     warnOfIgnored(
-      `join ignores the option ${name}${meant === undefined ? '' : `; did you mean ${meant}?`}`,
+      `join ignores the unknown option \`${name}\`` +
+        (meant === undefined ? '' : `; did you mean \`${meant}\`?`),
     );
   }
 };

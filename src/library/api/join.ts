@@ -199,7 +199,7 @@ export const join = async <P extends Procedures = Procedures>(
   options: JoinOptions<P>,
 ): Promise<Cluster<P>> => {
   if (options.dir === '' || options.output === '')
-    refuseUsage('dir and output must not be empty strings');
+    refuseUsage('join: the options `dir` and `output` must not be empty strings');
   warnOfUnknownOptions(options);
   const listener = options.onEvent ?? warnOfReuse();
   const onEvent = (event: ClusterEvent): void => {

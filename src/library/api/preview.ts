@@ -256,7 +256,11 @@ const warnOfConflictingOptions = (job: Job, options: MasterOptions, log: Log): v
   warnOfUnusedIdentity(job, options.oncePerContent, log);
   for (const name of ['epoch', 'shards'] as const)
     if (options[name] !== null && options[name] !== job[name])
-      log.warn({}, `a run would be refused: this job was created with --${name} ${job[name]}`);
+      log.warn(
+        {},
+        `a real run would be refused: this job was created with --${name} ${job[name]}, ` +
+          `not ${options[name]}`,
+      );
 };
 
 const selectedIn = (states: readonly ShardState[]): number => {

@@ -258,7 +258,8 @@ const serializeRequest = (request: AgentRequest): string => {
   const text = exactJson(request);
   if (Buffer.byteLength(text) > AGENT_LINE_BYTES_MAX)
     refuseUsage(
-      `${request.type}: the request is longer than ${AGENT_LINE_BYTES_MAX} bytes; pass a file path instead`,
+      `${request.type}: the request is longer than ${AGENT_LINE_BYTES_MAX} bytes; ` +
+        'put large data in a file and pass its path',
     );
   const why = AGENT_REQUEST.is(JSON.parse(text)) ? whyUnparsable(text) : AGENT_REQUEST.why();
   if (why !== null) refuseUsage(`${request.type}: ${why}`);

@@ -48,7 +48,8 @@ const checkArguments = (name: unknown, block: unknown, options: WaitOptions): vo
   const isKnown = (key: string): boolean => key === 'deadlineMs' || key === 'signal';
   if (typeof options !== 'object' || options === null || !Object.keys(options).every(isKnown))
     refuseUsage(
-      'withLock: the only valid options are { deadlineMs, signal }; deadlineMs: 0 tries without waiting',
+      'withLock: the only valid options are { deadlineMs, signal }; ' +
+        'to try the lock without waiting, pass { deadlineMs: 0 }',
     );
   const { deadlineMs = 0 } = options;
   if (typeof deadlineMs !== 'number' || !(deadlineMs >= 0))

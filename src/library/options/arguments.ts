@@ -138,5 +138,7 @@ export const splitCommandLine = (words: readonly string[], warn?: (text: string)
 /** Parses the arguments that follow the subcommand's name. Throws E_USAGE if they are invalid. */
 export const fromArguments = (command: string, words: readonly string[]): JobSpec => {
   const line = splitCommandLine([command, ...words]);
-  return line.kind === 'command' ? line.spec : refuseUsage('flags must not include --help');
+  return line.kind === 'command'
+    ? line.spec
+    : refuseUsage("a job's arguments must not include --help");
 };

@@ -178,8 +178,9 @@ const PARAMETERS = {
   ),
   makes: flag(
     path('PATH'),
-    'declare a file or directory that the command writes, such as thumbs/{rel.}.jpg; its parent is created, ' +
-      'an attempt that does not write it fails, and --rerun changed remakes it if removed or edited; may be repeated',
+    'declare a file or directory that the command writes, such as thumbs/{rel.}.jpg; an attempt ' +
+      'fails if it does not write PATH; the parent directory is created; if PATH is removed or ' +
+      'edited, --rerun changed remakes it; may be repeated',
     { many: true, notFromEnvironment: true },
   ),
   clean: toggle(
@@ -235,7 +236,7 @@ const EXPLORATION = {
   'sanitizer-build': flag(
     path('BINARY'),
     'the target built with a sanitizer, which runs each kept input and each crash; the value ' +
-      'may include arguments (default: those of --coverage)',
+      'may include arguments (default arguments: those of --coverage)',
   ),
   stdin: toggle('CMD and the --coverage build read the input from standard input'),
   extension: flag(
@@ -272,7 +273,8 @@ const EXPLORATION = {
   'stop-on-finding': toggle('stop with exit status 77 at a new crash or hang'),
   'afl-sync': flag(
     path('DIR'),
-    'exchange inputs with the AFL++ instances in DIR until stopped (default with --fuzzers: afl/ in the output)',
+    'exchange inputs with the AFL++ instances in DIR until stopped ' +
+      '(default with --fuzzers: afl/ in the output directory)',
   ),
   fuzzers: flag(
     integer('N', 0, 1024),
@@ -285,7 +287,7 @@ const EXPLORATION = {
 export const EXPLORATION_FLAGS = Object.keys(EXPLORATION) as FlagName[];
 
 const RESULTS = {
-  output: flag(path('DIR'), 'output directory; created if missing by `run` or with --create', {
+  output: flag(path('DIR'), 'output directory; if missing, it is created by `run` or --create', {
     fallback: 'flockstep-out',
     notForwarded,
   }),
@@ -302,7 +304,7 @@ const RESULTS = {
   'max-output': flag(
     bytes(),
     'size limit for a command’s stored stdout, and separately for its stderr; longer output is ' +
-      'cut at this size, then a marker line and the end of the output are appended; ' +
+      'truncated to this size, then a marker line and the end of the output are appended; ' +
       'for {out}, see --max-out-bytes',
     {
       option: 'outputBytesMax',
@@ -374,7 +376,7 @@ const FAILURES = {
   epoch: flag(
     epoch(),
     'the id of the job, which --verbose prints; a directory that holds a different job is refused ' +
-      '(default: the directory’s job, else a new one)',
+      '(default: the id of the existing job, or a new id)',
     { option: 'epoch' },
   ),
   'fail-fast': toggle(
@@ -643,8 +645,8 @@ const ALLOCATIONS = {
   account: flag(text('NAME'), 'the account to charge for the batch jobs'),
   cpus: flag(
     integer('N', 1, 4096),
-    'CPUs per batch job (default: the whole node; with --gpus, one CPU per GPU, or per command if commands ' +
-      'share GPUs, or more if an item needs more)',
+    'CPUs per batch job (default: the whole node; with --gpus, one CPU for each GPU or for each ' +
+      'command that shares a GPU, but at least as many as an item needs)',
   ),
   gpus: flag(integer('N', 1, 64), 'GPUs per batch job'),
   'batch-system': flag(
@@ -704,7 +706,7 @@ const OTHERS = {
   'answer-timeout': flag(seconds(0.1, 86_400), 'how long to wait for the masters to respond', {
     fallback: '120',
   }),
-  yes: toggle('make the changes; without it, only print them'),
+  yes: toggle('make the changes; without this option, only print them'),
   master: flag(integer('R', 0, MASTERS_MAX - 1), 'only leases held by the master with rank R'),
   all: toggle('select all leases'),
   retire: toggle('also remove the job: its ledger, inputs, lock proof records and logs'),
@@ -717,7 +719,7 @@ const OTHERS = {
   contents: toggle('also read every stored file; results with a damaged file then count as lost', {
     notFromEnvironment: true,
   }),
-  unfinished: toggle('retire the job even if items are left; it cannot be resumed then'),
+  unfinished: toggle('retire the job even if items are left, after which it cannot be resumed'),
   'max-files': flag(integer('N', 1, 1_000_000_000), 'remove at most N files and directories'),
   'max-seconds': flag(seconds(1, YEAR_SECONDS), 'stop removing after this time'),
   parent: flag(

@@ -77,7 +77,10 @@ const hostOf = (inputs: JobInputs, dirs: { dir: string; output: string }): HostO
   if (first === undefined && values === null)
     return retryFailed
       ? null
-      : refuseUsage('add requires input, eachLine, table, values, rows or retryFailed');
+      : refuseUsage(
+          'add requires one of these options: ' +
+            'input, eachLine, table, values, rows or retryFailed',
+        );
   const input = first === undefined ? null : paths.length > 1 ? paths : resolve(first);
   const copies = new Map([['-', { sha256: contentDigest(list), read: () => list }]]);
   return { ...dirs, input, ...inputFilterOf(inputs), values, copies };

@@ -50,8 +50,8 @@ const checkPositions = (command: string, isListed: boolean): void => {
   if (!isListed && command.includes('{#}'))
     throw new FlockstepError(
       'E_UNANSWERED',
-      'the request had no effect: the command uses {#}, so items cannot be added until the job ' +
-        'has numbered its original inputs; try again later',
+      'nothing was added: the command uses {#}, so items cannot be added until the job ' +
+        'has numbered its original inputs',
     );
 };
 
@@ -132,14 +132,17 @@ const countsLine = ({ added, open, done, failed }: ControlAdded, refused: number
     `${plural(added, 'item')} added`,
     ...(open === 0 ? [] : [`${open} already waiting or running`]),
     ...(done === 0 ? [] : [`${done} already done`]),
-    ...(failed === 0 ? [] : [`${failed} failed before (--retry-failed runs them again)`]),
+    ...(failed === 0 ? [] : [`${failed} already failed (use --retry-failed to retry)`]),
     ...(refused === 0 ? [] : [`${refused} refused`]),
   ].join(', ');
 
 const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string => {
   if (selector === null) return `${NO_MASTER_STARTED}: the queued allocations will run the items`;
   if (added + open === 0) return NO_MASTER;
-  return `${NO_MASTER}: the next run with the same input options (or without any) will run the items`;
+  return (
+    `${NO_MASTER}: the next run will process the items ` +
+    'if you give it the same input options or none'
+  );
 };
 
 /**
@@ -153,7 +156,10 @@ export const addItems = async (
   await checkRelease(steerable);
   const step = host && (await readCurrentStep(steerable.directory));
   if (itemSourcesOf(step).length > 0)
-    refuseUsage('this job takes its items from an earlier step (--from): add them there');
+    refuseUsage(
+      'this job takes its items from an earlier step (--from); ' +
+        'add the items to that step instead',
+    );
   if (step !== null)
     refuseUsage(
       'this job uses --with or --name, so `add` is not supported: ' +

@@ -71,7 +71,8 @@ const checkColumns = (
   const missing = columns.find((name) => !given.has(name) && isUsed(name));
   if (missing !== undefined && items.length > 0)
     refuseUsage(
-      `the command of the job uses the column ${JSON.stringify(missing)}, which these inputs lack`,
+      `the job's command uses the column ${JSON.stringify(missing)}, ` +
+        'but the inputs to add have no such column',
     );
 };
 

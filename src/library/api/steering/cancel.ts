@@ -33,7 +33,7 @@ import { sha256OfFile } from '../../../host/fs/content.ts';
 import { decodeAttemptFailure } from '../../../base/records/items/failure-reasons.ts';
 
 const MASTER_STARTED_MEANWHILE =
-  'a master started in the meantime, and may have missed the request: cancel the items again';
+  'a master started at the same moment and may have missed it. To be sure, cancel the items again';
 
 const TEXTS: Readonly<Record<CancelOutcome | 'requested', string>> = {
   requested: 'will be cancelled, unless it finishes first',
@@ -191,7 +191,9 @@ export const cancelItems = async (
   const { record, confirmation, found } = await (queued === null
     ? cancelInJob(steerable, queries)
     : cancelInQueue(steerable, queued, queries));
-  const nobody = `${queued === null ? NO_MASTER : NO_MASTER_STARTED}; the request was applied to the job on disk`;
+  const nobody =
+    `${queued === null ? NO_MASTER : NO_MASTER_STARTED}, ` +
+    "so the request was applied directly to the job's files";
   const { isLive, outcomes, trouble } = confirmation;
   const rows = found.map(({ item, name }, at) => {
     const reported = outcomes?.[at] ?? ('requested' as const);

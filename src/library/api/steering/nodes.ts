@@ -39,7 +39,9 @@ const updateBatchJobs = async (
   options: ReconcileOptions,
 ): Promise<NodeChange> => {
   if (submission.record.user !== process.getuid?.())
-    return failure('the batch jobs are unchanged, because they belong to another user');
+    return failure(
+      'no batch jobs were submitted or cancelled, because another user submitted this job',
+    );
   // Batch jobs are submitted from the original working directory of `submit`, so it must still
   // exist.
   if (!(await submission.isPaused()))
@@ -90,7 +92,7 @@ export const whyTooLarge = async (
       'refusal' in found ? null : describeResourceShortage(room, raisedNeeds(found, Infinity));
     if (shortage !== null)
       return (
-        `${shortage} (${JSON.stringify(name)}); ` +
+        `${shortage} (item ${JSON.stringify(name)}); ` +
         'repeat the submit command with more resources per batch job, then add the items again'
       );
   }
@@ -143,7 +145,7 @@ const requestNodesOrThrow = async (
  */
 const toPartialFailure = (error: unknown): NodeChange => {
   ignoreFailure(error);
-  return failure(`the batch jobs are unchanged: ${messageOf(error)}`);
+  return failure(`could not update the batch jobs: ${messageOf(error)}`);
 };
 
 /**

@@ -30,7 +30,7 @@ const lineOf = ({ paused, changed, isLive, isQueued, hasNodes }: Situation): str
   if (!isLive && hasNodes) return lineOf({ paused, changed, isLive: true, isQueued, hasNodes });
   const queued = paused
     ? 'will not start commands until you run `flockstep resume`'
-    : 'are not paused';
+    : 'will run commands as soon as they start';
   if (!isLive && isQueued) return `${NO_MASTER_STARTED}; the queued allocations ${queued}`;
   if (!isLive && paused)
     return `${NO_MASTER}; the next run will not start commands until you run \`flockstep resume\``;

@@ -71,7 +71,7 @@ export const jobNotStartedError = ({ dirs, directory }: Steerable): FlockstepErr
   const text = hasEnded
     ? `the submission in ${where} ended before any node started, ` +
       'so the request had no effect; submit the job again first'
-    : `no master has opened the job in ${where} yet, so the request had no effect`;
+    : `the job in ${where} has not started yet, so the request had no effect`;
   return new FlockstepError('E_UNANSWERED', text);
 };
 

@@ -51,7 +51,7 @@ interface LeaveDecision {
   readonly reason: string;
 }
 
-const NO_PATH = 'it has not run, and has no --makes path';
+const NO_PATH = 'it has not run, and has no --makes path to adopt';
 
 const leave = (reason: string): LeaveDecision => ({ action: 'leave', reason });
 
@@ -105,7 +105,9 @@ export class TouchDecisions {
       remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
     if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
     if (allows('adopt')) return this.adopt(item, values, found === 'failed');
-    const hint = remedies.includes('touch-only') ? '; to accept it, name it with --only' : '';
+    const hint = remedies.includes('touch-only')
+      ? '; to accept its result anyway, select this item with --only'
+      : '';
     if (found === 'failed') return leave((state.cancelled ? CANCELLED_BY_USER : FAILED).text);
     return leave(hasReason(reasons, 'new') ? NO_PATH : reasonsText(reasons) + hint);
   }
