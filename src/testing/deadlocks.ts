@@ -64,7 +64,8 @@ const describe = (request: AgentRequest): string | null => {
   if (request.type === 'exchange')
     return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
   if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;
-  if (request.type === 'call') return `a call of ${request.procedure} on ${request.peer}`;
+  if (request.type === 'call')
+    return `a call to procedure '${request.procedure}' on rank ${request.peer}`;
   if (request.type === 'lock') return describeLock(request.name);
   if (request.type !== 'receive') return null;
   const { from = 'anybody', tag } = request;

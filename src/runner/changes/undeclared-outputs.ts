@@ -75,7 +75,8 @@ export class WrittenPaths {
     const first = firstOf(gone.map(({ name }) => name));
     return (
       first &&
-      `${first}, which a command created, is missing; to remake it, declare it with --makes and pass --rerun changed`
+      `${first} was created by a command but is now missing; ` +
+        'to recreate it, declare it with --makes and pass --rerun changed'
     );
   }
 }
@@ -132,8 +133,8 @@ export const checkRevertedInputs = async (
   const first = firstOf(names);
   return (
     first &&
-    `${first} was reverted to an earlier version, so the result for that version is reused, ` +
-      'but files written outside {out} still come from the newer version; ' +
+    `${first} was reverted to an earlier version, so the result for that version is reused. ` +
+      'Files that the command wrote outside {out} still come from the newer version; ' +
       'to regenerate them, declare them with --makes and pass --rerun changed'
   );
 };

@@ -271,7 +271,7 @@ export class CommitPath {
     const sealed = sealChecked({ ...partsOfResult(earlier), lease, attempt: summary }, true);
     const { record, value, digest, inline } = sealed;
     if ((await corpus.sealStored?.(record, value, inline !== undefined)) !== true)
-      return 'a stored file is damaged';
+      return 'a file in its stored result is damaged';
     await awaitValidProof();
     const about = inline === undefined ? { result: summary } : { sealed: textOf(inline) };
     const completion = { kind: 'commit', item, token, record: digest, ...about } as const;

@@ -34,8 +34,8 @@ export class ExecutorNotices {
     this.warnOnce(
       'crash',
       `the executor crashed on ${printable(name)} (${signal ?? `exit status ${exitStatus}`}), ` +
-        'but the coverage build did not, so this is not a finding; ' +
-        'the children written before the crash are still used',
+        'but the coverage build did not, so this is not a finding. ' +
+        'The inputs that the executor generated before it crashed are still used',
     );
   }
 
@@ -43,7 +43,8 @@ export class ExecutorNotices {
     this.warnOnce(
       'unmeasured',
       `the run had to stop before measuring the coverage of the children of ${printable(name)}, ` +
-        'so that input will run again; to leave more time for measuring, raise --shutdown-grace or lower --timeout',
+        'so that input will run again. To leave more time for measuring, ' +
+        'raise --shutdown-grace or lower --timeout',
     );
   }
 

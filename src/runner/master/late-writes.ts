@@ -87,8 +87,8 @@ export class LateWrites {
     const names = fewNames([...this.suspects.values()].map(nameOf));
     this.ports.log.warn(
       DESPITE_QUIET,
-      `a write delayed by the file system outage may have changed the output of ${names}; ` +
-        `rerun any of these items that another host has finished`,
+      `a write delayed by the file system outage may have changed the output of ${names}. ` +
+        `If another host has since finished an item listed here, rerun that item`,
     );
   }
 

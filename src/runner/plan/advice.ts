@@ -55,7 +55,7 @@ export const warningsOfRun = (
     // result.
     const stop =
       state === 'waiting' && line.isRunning
-        ? 'stop the job, delete the output of any of these items that failed, and '
+        ? 'stop the job, delete the output of any rerun that has failed, and '
         : '';
     const remedies = advice
       .filter(({ purpose }) => state !== 'waiting' || purpose === 'keep')

@@ -239,7 +239,10 @@ export class AttemptOutcome {
     if (this.hasStage(result))
       await this.context.corpus.discard(lease.item, lease.token, { needsRoom: true });
     await this.context.ledger.release(lease);
-    throw new FlockstepError('E_NO_SPACE', `the command on ${lease.name ?? lease.item} ${what}`);
+    throw new FlockstepError(
+      'E_NO_SPACE',
+      `the command for item ${lease.name ?? lease.item} ${what}`,
+    );
   }
 
   /** Releases the item of an attempt that does not count, so that any master can run it again. */
@@ -279,12 +282,13 @@ export class AttemptOutcome {
   private endLongExecution(lease: Lease, result: CommandResult, isLast: boolean): Promise<void> {
     if (result.hasLostChildren === true) return this.releaseAttempt(lease, result, 'overrun');
     const next = isLast
-      ? 'the input counts as done because it reached --max-interruptions'
-      : 'the input will run again; raise the time limit, or set --timeout below that limit';
+      ? 'This input has reached --max-interruptions, so it counts as done'
+      : 'This input will run again; raise the time limit, or set --timeout below that limit';
     this.warnOnce(
       'overrun',
-      `the run reached its time limit before the executor finished ${printable(lease.name ?? lease.item)}: ` +
-        `the children generated so far are still used, and ${next}`,
+      'the run reached its time limit while the executor was processing ' +
+        `${printable(lease.name ?? lease.item)}; ` +
+        `the children generated so far are still used. ${next}`,
     );
     if (!isLast) return this.releaseAttempt(lease, result, 'overrun');
     const { isStopped: _isStopped, interruptedBy: _interruptedBy, ...ended } = result;

@@ -27,8 +27,8 @@ export const createPipeWarner = (
     hasWarned = true;
     warn?.(
       `${name ?? item} is done, but wrote to standard error (${lastOutputLine(result)}). ` +
-        'A program in its pipe may have failed, because the shell reports only the exit status ' +
-        'of the last one; to detect such failures, use bash -o pipefail -c',
+        'A program in its shell pipeline may have failed unnoticed, because the shell reports ' +
+        'only the status of the last program. To detect such failures, use `bash -o pipefail -c`',
     );
   };
 };

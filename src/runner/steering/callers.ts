@@ -27,8 +27,10 @@ export const resolveClusterKey = (
   if (clusterKey === '') return null;
   if (clusterKey === undefined || clusterKey === keyFingerprint(given)) return given;
   const why =
-    given === null ? 'pass it with --cluster-key' : '--cluster-key specifies a different one';
-  refuseUsage(`this job requires the cluster key that its masters use: ${why}`);
+    given === null
+      ? 'pass it with --cluster-key'
+      : 'the key passed to --cluster-key does not match';
+  refuseUsage(`the masters of this job use a cluster key; ${why}`);
 };
 
 /**

@@ -96,7 +96,8 @@ export class RequestFollower {
       this.damagedAt = position;
       ports.log.warn(
         { error: error.message },
-        'the job cannot accept more requests: a stored request is damaged',
+        'the job cannot accept more requests, such as `add` or `cancel`, ' +
+          'because a stored request is damaged',
       );
       await this.readUntil(ports, position - 1);
     }

@@ -91,7 +91,7 @@ export const lyingFileSystemMissing = (): string | false => {
     return 'FUSE mounts require root or fusermount3 (Debian package fuse3)';
   if (!hasCompiler()) return 'the lying file system needs a C compiler: install cc or set CC';
   if (flagsOfFuse() === null)
-    return 'the compiler cannot find libfuse (Debian packages libfuse3-dev, pkg-config)';
+    return 'cannot find libfuse 3; on Debian, install the packages libfuse3-dev and pkg-config';
   return false;
 };
 

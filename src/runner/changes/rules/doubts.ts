@@ -14,13 +14,13 @@ import { hasResult, isSelected } from '../../ledger/rules/selection.ts';
 export const doubtsTexts = ({ doubted, unlisted, gone }: Doubts, line = 'the run'): string[] =>
   [
     doubted.length > 0 &&
-      `in doubt: ${fewNames(doubted)} changed while a command ran, so results may be outdated; ` +
-        `if the command writes it, declare it ` +
-        `with --makes; if you edited it, repeat ${line} with --rerun all`,
+      `in doubt: ${fewNames(doubted)} changed while a command ran, so results may be outdated. ` +
+        `Use --makes to declare the paths that the command writes. ` +
+        `If you made the change yourself, repeat ${line} with --rerun all`,
     unlisted.length > 0 &&
-      `not compared: flockstep does not look inside ${fewNames(unlisted)}, which has more than ` +
-        `${DIRECTORY_NAMES_MAX} entries or too many changes to track; ` +
-        `pass it to --with if the command reads it, or to --makes if the command writes it`,
+      `not compared: ${fewNames(unlisted)}: the directory has more than ` +
+        `${DIRECTORY_NAMES_MAX} entries, or too many changes to track. ` +
+        `Pass it to --with if the command reads it, or to --makes if the command writes it`,
     gone.length > 0 &&
       `cannot find ${fewNames(gone)} (missing or a dangling link); ` +
         `existing results that depend on a missing path are still reused`,

@@ -32,8 +32,8 @@ const NOT_COMPARED = {
 } as const;
 
 const SETUP_NOT_COMPARED =
-  'not compared: the programs that --setup provides or rebuilds; ' +
-  'pass --rerun changed to run the setup first and then check them for changes';
+  'not compared: the programs that --setup provides or rebuilds, because results are reused ' +
+  'without waiting for the setup; to check these programs for changes, pass --rerun changed';
 
 const COMPARED = {
   input: "it is the item's input",
@@ -48,7 +48,8 @@ const COMPARED = {
 const OUTPUT = {
   declared: '--makes declares it',
   common:
-    '--makes declares it without a placeholder, so all items share it, and deleting it causes no reruns',
+    '--makes declares it without a placeholder, so all items share it; ' +
+    'deleting it does not make any item run again',
   written: 'the script writes it',
   created: 'a command created or filled it',
 } as const;

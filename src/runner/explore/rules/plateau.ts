@@ -19,5 +19,8 @@ export const plateauText = (
     return `stopped after finding no new coverage${time} (--plateau)`;
   }
   const added = edges > 0 ? plural(edges, 'new edge') : plural(features, 'new hit count');
-  return `stopped by --plateau, but the work that was still running then found ${added}; use a longer --plateau`;
+  return (
+    `stopped by --plateau, but the last executions found ${added} while the run was stopping; ` +
+    'use a longer --plateau to keep searching'
+  );
 };

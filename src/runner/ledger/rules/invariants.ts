@@ -8,21 +8,22 @@ import type { ItemState } from '../../../base/records/items/item.ts';
 import { isEarlierResult } from './selection.ts';
 
 const checkItem = (state: ShardState, id: string, item: ItemState): string | null => {
-  if (shardOf(id, state.shards) !== state.shard) return `${id} is in the wrong shard`;
-  if (item.attempts > item.grants) return `${id} has more attempts than leases`;
+  if (shardOf(id, state.shards) !== state.shard) return `item ${id} is in the wrong shard`;
+  if (item.attempts > item.grants) return `item ${id} has more attempts than leases`;
   const owned = item.phase !== 'pending';
   // A done item does not keep its owner.
   if (item.phase !== 'done' && owned !== (item.owner !== ''))
-    return `${id} is ${item.phase} with owner '${item.owner}'`;
-  if (owned && item.grants === 0) return `${id} is ${item.phase} but was never leased`;
+    return `item ${id} cannot be in state '${item.phase}' with owner '${item.owner}'`;
+  if (owned && item.grants === 0)
+    return `item ${id} is in state '${item.phase}' but was never leased`;
   if (item.phase === 'committing' && item.record === '')
-    return `${id} is being committed without a result record`;
+    return `item ${id} is being committed without a result record`;
   if (item.record !== '' && item.phase !== 'committing' && item.phase !== 'done')
-    return `${id} is ${item.phase} but has a result record`;
+    return `item ${id} is in state '${item.phase}' but has a result record`;
   if (item.retains === true && state.items.lastResult(id) === undefined)
-    return `${id} is marked as having an earlier result, but never produced one`;
+    return `item ${id} is marked as having an earlier result, but never produced one`;
   if (item.phase === 'leased' && !state.members.has(item.owner))
-    return `${id} is leased by ${item.owner}, who is not a member of view ${state.view}`;
+    return `item ${id} is leased by ${item.owner}, which is not a member of view ${state.view}`;
   return null;
 };
 
@@ -36,16 +37,17 @@ export const checkState = (state: ShardState): string | null => {
     if (broken !== null) return broken;
     const index = phaseIndexOf(state, item);
     counted.set(index, (counted.get(index) ?? 0) + 1);
-    if (index?.has(id) === false) return `${id} is missing from the index of ${item.phase} items`;
+    if (index?.has(id) === false)
+      return `item ${id} is missing from the index of '${item.phase}' items`;
     if (isEarlierResult(item, state.selection)) earlier++;
   }
   for (const name of INDEXES) {
     const count = counted.get(state[name]) ?? 0;
     if (state[name].size !== count)
-      return `index ${name} holds ${state[name].size} items, expected ${count}`;
+      return `the index of '${name}' items has ${state[name].size} entries instead of ${count}`;
   }
   if (earlier !== state.earlier)
-    return `${state.earlier} results are counted outside the selection, expected ${earlier}`;
+    return `the count of results outside the selection is ${state.earlier} instead of ${earlier}`;
   if ((state.number === 0) !== (state.last === ''))
     return 'the transaction count is inconsistent with the checksum of the last transaction';
   if ((state.number === 0) !== (state.view === 0))

@@ -387,15 +387,15 @@ export const applyTransaction = (
       'it does not follow its predecessor (the checksum of the previous transaction differs)',
     );
   if (transaction.view < state.view)
-    return invalid('it was written under an older view (member list) than the shard already has');
+    return invalid('its view (member list) is older than that of the previous transaction');
   const [first, ...others] = transaction.operations;
   const opensView = transaction.view > state.view;
   if (opensView !== (first?.kind === 'view'))
-    return invalid('it changes the view (member list) without recording the change, or vice versa');
-  if (others.some((operation) => operation.kind === 'view'))
     return invalid(
-      'it records a change of view (member list) after other operations instead of first',
+      'its view number and its operations disagree on whether the member list changed',
     );
+  if (others.some((operation) => operation.kind === 'view'))
+    return invalid('it changes the view (member list) in an operation other than its first');
   const last = transaction.operations.at(-1);
   if (transaction.operations.slice(0, -1).some((operation) => operation.kind === 'roll'))
     return invalid('it has more operations after switching to a new ledger segment');

@@ -226,18 +226,21 @@ export function* decodeSnapshot(
 /** Describes the first difference between two states of a shard. Returns null if they are equal. */
 export const difference = (one: ShardState, other: ShardState): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
-    if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
+    if (one[key] !== other[key])
+      return `its field '${key}' is ${other[key]}, but the ledger has ${one[key]}`;
   for (const key of ['view', 'selection', 'earlier', 'failedBefore', 'applied'] as const)
-    if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
+    if (one[key] !== other[key])
+      return `its field '${key}' is ${other[key]}, but the ledger has ${one[key]}`;
   if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
-    return 'the members differ';
+    return 'its member list differs from that of the ledger';
   for (const [item, state] of one.items) {
     const found = other.items.get(item);
-    if (found === undefined) return `item ${item} is missing`;
+    if (found === undefined) return `item ${item} is missing from this snapshot`;
     for (const key of ITEM_KEYS) {
       if (found[key] === state[key]) continue;
       const [actual, expected] = [found[key], state[key]].map((value) => JSON.stringify(value));
-      if (actual !== expected) return `item ${item} has ${key} ${actual} instead of ${expected}`;
+      if (actual !== expected)
+        return `field '${key}' of item ${item} is ${actual}, but the ledger has ${expected}`;
     }
   }
   return one.items.size === other.items.size ? null : 'it holds items that were never added';

@@ -70,7 +70,7 @@ export const countUnreplacedResults = (
     }
   const text =
     `the last --rerun all did not finish, so this run keeps ` +
-    `${plural(count, 'result')} that it had not yet replaced; ` +
+    `${plural(count, 'result')} from before that rerun; ` +
     'to run every item again, pass --rerun all';
   return { count, hasOthers, text: count > reported ? text : null };
 };

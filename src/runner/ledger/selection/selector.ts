@@ -413,8 +413,8 @@ export class Selector {
   private async selectAllProduced(missing: string): Promise<void> {
     this.ledger.log.warn(
       { error: `item ${missing}` },
-      'cannot tell which items a command generated, because its result is missing from the ' +
-        'output directory; this run will include all unfinished items that any command generated',
+      'a result is missing from the output directory, so the items that its command generated ' +
+        'are unknown; to be safe, this run includes every unfinished item that a command generated',
     );
     const items = this.states.flatMap(({ setAside, items: table }) =>
       [...setAside].flatMap((item) => {

@@ -84,7 +84,8 @@ export const acquireShardLock = async (
       const seconds = lockTimeoutMs / 1000;
       ports.log.info(
         { isLockHeld: true, path },
-        `another process held a ledger lock for ${seconds} s; continuing without the lock`,
+        `another process held a ledger lock for ${seconds} s; ` +
+          'continuing without the lock, which does not put results at risk',
       );
       break;
     }

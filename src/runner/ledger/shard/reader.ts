@@ -27,11 +27,12 @@ import { doublingPauses } from '../../../base/async/waiting.ts';
 import { listWithRetry, PURGE_REMEDY, withRemedy } from '../../../base/async/record-reader.ts';
 import { cacheTransactions, type TransactionFiles } from './prefetch.ts';
 
-const MISSING_TRANSACTION = 'it is missing, although a later transaction or a peer refers to it';
+const MISSING_TRANSACTION =
+  'it is missing, although a later transaction or another master refers to it';
 /** A transaction has no second copy, so the message tells the user how to recover. */
 const RESTORE_REMEDY =
-  'restore the correct file from a backup (or, if it is the last transaction of its shard, move it away; ' +
-  'the work that it recorded is then repeated)';
+  'restore the correct file from a backup. If it is the last transaction of its shard, ' +
+  'you can move it away instead, and the work that it recorded will be repeated';
 
 const READ_PAUSE_MS_MAX = 100;
 /** The maximum number of transactions read in parallel. */

@@ -108,8 +108,8 @@ export class Snapshots {
     if (bytes.length > SNAPSHOT_BYTES_MAX)
       throw new FlockstepError(
         'E_BUDGET',
-        `${ports.directory.hostPath(path)} would have ${bytes.length} bytes, ` +
-          `which exceeds the size limit for a snapshot`,
+        `${ports.directory.hostPath(path)}: the snapshot needs ${bytes.length} bytes, ` +
+          `but the limit is ${SNAPSHOT_BYTES_MAX}`,
       );
     for (const capability of captured.header.requires ?? [])
       await ports.directory.makeDirectory(capabilityMark(capability));
