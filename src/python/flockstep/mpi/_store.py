@@ -60,7 +60,7 @@ class _File:
         while len(data) < length:
             part = os.pread(self.descriptor, length - len(data), offset + _LENGTH.size + len(data))
             if not part:
-                raise EOFError("a file of pending messages is truncated")
+                raise EOFError("a temporary file that holds pending MPI messages was truncated")
             data += part
         return data
 

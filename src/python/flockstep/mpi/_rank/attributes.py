@@ -69,5 +69,5 @@ class Attributes(Handle):
 
 def _checked(keyval: int) -> int:
     if keyval not in _callbacks:
-        raise MpiError(ERR_KEYVAL, f"{keyval} is not a key from Create_keyval")
+        raise MpiError(ERR_KEYVAL, f"{keyval} is not an attribute key from Create_keyval")
     return keyval

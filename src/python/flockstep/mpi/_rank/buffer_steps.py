@@ -155,6 +155,10 @@ def _reduce_and_scatter(this: Round, own: Bytes, fold: Fold, wanted: int) -> Ste
         return (yield from this.scatter(None))
     ends = list(itertools.accumulate(int(bytes(length)) for length in lengths))
     if ends[-1] != len(total):
-        raise MpiError(ERR_COUNT, f"receive counts total {ends[-1]} bytes, expected {len(total)}")
+        raise MpiError(
+            ERR_COUNT,
+            f"the receive counts add up to {ends[-1]} bytes, but the data to scatter "
+            f"is {len(total)} bytes",
+        )
     view = memoryview(total)
     return (yield from this.scatter([view[start:end] for start, end in zip([0, *ends], ends)]))

@@ -64,7 +64,7 @@ class Buffer:
         else:
             self._layout.unpack(self._memory, fitting, self._origin)
         if len(data) > self.size:
-            text = f"received {len(data)} bytes for a buffer of {self.size}"
+            text = f"received {len(data)} bytes, but the buffer holds only {self.size}"
             raise MpiError(ERR_TRUNCATE, text)
 
 

@@ -154,7 +154,7 @@ class Comm(
 
     def Split_type(self, split_type: int, key: int = 0, info: object = None) -> Comm:
         if split_type not in (COMM_TYPE_SHARED, UNDEFINED):
-            raise Unsupported("types other than COMM_TYPE_SHARED in Split_type")
+            raise Unsupported("Split_type for types other than COMM_TYPE_SHARED")
         return self._split(None if split_type == UNDEFINED else os.uname().nodename, key)
 
     def Free(self) -> None:
@@ -227,7 +227,9 @@ class Cartcomm(Topocomm):
         coords = integers_of(coords, len(grid.dims))
         rank = grid.rank_at(coords)
         if rank == PROC_NULL:
-            raise MpiError(ERR_ARG, f"the coordinates {coords} are outside the grid {grid.dims}")
+            raise MpiError(
+                ERR_ARG, f"the coordinates {coords} are outside a grid with dimensions {grid.dims}"
+            )
         return rank
 
     def Get_coords(self, rank: int) -> list[int]:
@@ -237,7 +239,9 @@ class Cartcomm(Topocomm):
         grid, rank = self._grid, self._context.rank
         axis, distance = integer_of(direction), integer_of(disp)
         if not 0 <= axis < len(grid.dims):
-            raise MpiError(ERR_DIMS, f"the grid {grid.dims} has no direction {axis}")
+            raise MpiError(
+                ERR_DIMS, f"direction {axis} is out of range for a grid with dimensions {grid.dims}"
+            )
         return grid.shifted(rank, axis, -distance), grid.shifted(rank, axis, distance)
 
     def Sub(self, remain_dims: Iterable[bool]) -> Comm:

@@ -196,7 +196,7 @@ class Datatype(Attributes):
         """The integers, addresses, large counts and datatypes, in the order of the C interface."""
         definition = definition_of(self)
         if not isinstance(definition, Derived):
-            raise MpiError(ERR_TYPE, "a predefined datatype has no contents")
+            raise MpiError(ERR_TYPE, "Get_contents requires a derived datatype")
         integers, addresses = numbers_of(definition)
         return integers, addresses, [], _members_of(definition)
 

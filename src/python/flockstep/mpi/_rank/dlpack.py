@@ -72,7 +72,7 @@ def view_of_tensor(exporter: Any) -> memoryview:
     description = _describe(tensor)
     size = math.prod(description.shape) * description.itemsize
     if size > 0 and tensor.data is None:
-        raise BufferError("the DLPack tensor has no memory")
+        raise BufferError("the DLPack tensor has a null data pointer")
     array = c_uint8 * size
     memory: Any = array.from_address(tensor.data + tensor.byte_offset) if size else array()
     # The capsule stays unconsumed, so its destructor releases the tensor after the last view.

@@ -120,7 +120,7 @@ class Engine:
         for lost in self._lost:
             if lost.context == receive.context and receive.fits(lost):
                 raise Unsupported(
-                    "receiving a message whose transfer was interrupted by an exception"
+                    "a way to receive a message whose transfer was interrupted by an exception"
                 )
         return self._matcher.find(receive, takes)
 
@@ -248,7 +248,7 @@ class Engine:
 
     def _read(self) -> None:
         if self._is_reading:
-            raise Unsupported("receiving after a signal handler interrupted a transfer")
+            raise Unsupported("a way to receive after a signal handler has interrupted a transfer")
         # After an exception it stays set, because messages may be lost.
         self._is_reading = True
         self._take(self.pipe.read())

@@ -59,7 +59,7 @@ class MPIPoolExecutor(Executor):
             initializer=dumped((initializer, tuple(initargs), dict(options.pop("initkwargs", {})))),
         )
         for name in options.keys() - _WITHOUT_EFFECT:
-            raise Unsupported(f"the option {name} of MPIPoolExecutor")
+            raise Unsupported(f"the MPIPoolExecutor option {name!r}")
         self._setup = dumped((set_up, (setup,), {}))
         self._client = Client()
         self._pool: Pool | None = None
@@ -130,7 +130,7 @@ class MPIPoolExecutor(Executor):
         for key in _HOST_KEYS:
             if self._mpi_info.get(key) not in (None, "localhost", os.uname().nodename):
                 advice = "for workers on several hosts, run the program with -m mpi4py.futures"
-                raise Unsupported(f"the key {key} of mpi_info", advice)
+                raise Unsupported(f"the mpi_info key {key!r}", advice)
         count = self._wanted_workers or _default_workers()
         pool = Pool(SpawnedChannel(count, self._python, self._python_args, self._env))
         weakref.finalize(self, pool.close, wait=False).atexit = False

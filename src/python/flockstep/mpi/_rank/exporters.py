@@ -49,7 +49,7 @@ def view_of(exporter: Any) -> memoryview:
     if exporter is None or exporter is BOTTOM:
         return memoryview(bytearray())
     if exporter is IN_PLACE:
-        raise MpiError(ERR_BUFFER, "IN_PLACE is not allowed here")
+        raise MpiError(ERR_BUFFER, "IN_PLACE is not allowed for this argument")
     view: memoryview | None
     try:
         view = memoryview(exporter)
@@ -65,7 +65,9 @@ def view_of(exporter: Any) -> memoryview:
     if view is None:
         return _view_of_foreign(exporter)
     if view.format == "O":
-        raise LayoutError("an array of Python objects is not a buffer; use the lowercase methods")
+        raise LayoutError(
+            "an array of Python objects is not a buffer; use a lowercase method, such as send()"
+        )
     return view
 
 

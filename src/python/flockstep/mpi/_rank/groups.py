@@ -62,7 +62,7 @@ class Group(Refusing):
     def Incl(self, ranks: Iterable[int]) -> Group:
         members = [self._member_at(rank) for rank in ranks]
         if len(set(members)) < len(members):
-            raise MpiError(ERR_RANK, "a rank is listed twice")
+            raise MpiError(ERR_RANK, "the list of ranks contains a duplicate")
         return group_of(members)
 
     def Excl(self, ranks: Iterable[int]) -> Group:

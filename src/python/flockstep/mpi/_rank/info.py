@@ -15,7 +15,7 @@ from .world import world
 class Info(Handle):
     """As a mapping, INFO_NULL is empty and cannot be changed."""
 
-    _NULL_ERROR = ERR_INFO, "the info is INFO_NULL, or was freed"
+    _NULL_ERROR = ERR_INFO, "the Info object is INFO_NULL, or was freed"
     _require: Callable[[], dict[str, str]]
     __hash__ = None  # type: ignore[assignment]
 
@@ -64,12 +64,12 @@ class Info(Handle):
 
     def Set(self, key: str, value: str) -> None:
         if not _text_of(key):
-            raise MpiError(ERR_INFO_KEY, "a key cannot be empty")
+            raise MpiError(ERR_INFO_KEY, "an Info key cannot be empty")
         self._require()[_text_of(key)] = _text_of(value)
 
     def Delete(self, key: str) -> None:
         if self._require().pop(_text_of(key), None) is None:
-            raise MpiError(ERR_INFO_NOKEY, f"there is no key {key!r}")
+            raise MpiError(ERR_INFO_NOKEY, f"the Info object has no key {key!r}")
 
     def Get_nkeys(self) -> int:
         return len(self._require())

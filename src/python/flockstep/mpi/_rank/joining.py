@@ -27,7 +27,8 @@ def join() -> None:
     except OSError:
         _refuse(
             f"rank {world.rank} cannot reach its master, because the command that started it "
-            "closed the inherited pipes; keep inherited file descriptors open [E_USAGE]"
+            "closed the inherited pipes. Make that command keep inherited file descriptors open "
+            "[E_USAGE]"
         )
     if pipe is None:
         return
@@ -47,13 +48,16 @@ def _require_single_task() -> None:
     program = shlex.join(getattr(sys, "orig_argv", ["", *sys.argv])[1:])
     if program.startswith("-") and not program.startswith(("-m", "-c")):
         program = f"{shlex.quote(sys.executable)} {program}"
-    hint = f"pass this command to the launcher: python -m flockstep.mpi {program}"
+    hint = f"Have the launcher run this command instead: python -m flockstep.mpi {program}"
     try:
         tasks = ask_launcher().tasks
     except FlockstepError as error:
-        _refuse(f"cannot tell whether a launcher started several tasks: {error}; {hint}")
+        _refuse(f"cannot tell whether a launcher started several tasks ({error}). {hint}")
     if tasks > 1:
-        _refuse(f"each of these {tasks} tasks would run alone as rank 0 of 1; {hint} [E_USAGE]")
+        _refuse(
+            f"a launcher started {tasks} tasks, but each would run alone as rank 0 of 1. "
+            f"{hint} [E_USAGE]"
+        )
 
 
 def _refuse(text: str) -> NoReturn:

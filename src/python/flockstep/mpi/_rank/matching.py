@@ -98,7 +98,7 @@ class Receive(Operation):
 
     def _complete(self, message: Message) -> None:
         if self._target is not None and message.size > len(self._target):
-            text = f"received {message.size} bytes for a buffer of {len(self._target)}"
+            text = f"received {message.size} bytes, but the buffer holds only {len(self._target)}"
             self.error = MpiError(ERR_TRUNCATE, text)
         elif self._target is None and self.unpack is not None:
             try:

@@ -21,7 +21,7 @@ class Prequest(Request):
         if self._start is None:
             raise MpiError(ERR_REQUEST, "the request is not persistent, or was freed")
         if self._operation is not None and not self._operation.is_done:
-            raise MpiError(ERR_REQUEST, "the request is still active")
+            raise MpiError(ERR_REQUEST, "cannot start a request that is still active")
         self._operation = self._start()
 
     @staticmethod

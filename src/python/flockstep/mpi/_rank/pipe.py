@@ -62,7 +62,10 @@ class Pipe:
                     self._early += frames[index + 1:]
                     return
                 self._early.append(frame)
-            self.tell(Waiting("waiting in Init of the next program", True, self.bytes_read))
+            self.tell(Waiting(
+                "waiting in Init for the other ranks to start their next MPI program",
+                True, self.bytes_read,
+            ))
             frames = self._parser.feed(self._read_bytes())
 
     def _read_bytes(self) -> bytes:

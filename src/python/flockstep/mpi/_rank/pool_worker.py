@@ -69,7 +69,7 @@ class Worker:
 
 def get_comm_workers() -> Comm:
     if _current.worker is None:
-        raise RuntimeError("get_comm_workers() works only in a call that an executor runs")
+        raise RuntimeError("get_comm_workers() works only in a task submitted to an executor")
     return _current.worker.comm
 
 
@@ -77,8 +77,8 @@ def refuse_during_import() -> None:
     """Otherwise each worker would start further workers without end."""
     if _current.is_importing:
         raise RuntimeError(
-            "the program uses an executor while a worker imports it; "
-            'put that code under `if __name__ == "__main__":`'
+            "the main module uses an executor at import time, and each worker imports that module; "
+            'put the code that uses the executor under `if __name__ == "__main__":`'
         )
 
 

@@ -34,7 +34,7 @@ def program_of(words: Sequence[str]) -> Program:
     flag = words[0] if words and words[0] in ("-m", "-c") else ""
     rest = list(words[1:] if flag else words)
     if not rest:
-        raise FlockstepError("E_USAGE", "specify a program, -m MODULE or -c CODE")
+        raise FlockstepError("E_USAGE", "no program to run; specify a file, -m MODULE or -c CODE")
     name = rest[0]
     if not flag and not os.path.exists(name):
         raise FlockstepError("E_USAGE", f"the program {name} does not exist")

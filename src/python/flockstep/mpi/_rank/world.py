@@ -92,7 +92,7 @@ class World:
             return
         if self.abort_status != 0:
             status = self.abort_status % 256 or 1
-            self.report_failure(status, f"set the abort status {self.abort_status}")
+            self.report_failure(status, f"aborted with set_abort_status({self.abort_status})")
             os._exit(status)
         # A crash or `os._exit` in a finalizer must not look like one in the program.
         self._report_collectives()

@@ -16,9 +16,9 @@ _NO_SPACE = Mistake(
     "call MPI.Attach_buffer with room for each pending message plus MPI.BSEND_OVERHEAD",
 )
 _NO_OVERHEAD = Mistake(
-    "barely fits the attached buffer",
-    "MPI also stores a header there",
-    "add MPI.BSEND_OVERHEAD for each message",
+    "sends a message that barely fits the attached buffer",
+    "MPI also stores a header in that buffer, so it may reject the send",
+    "enlarge the buffer by MPI.BSEND_OVERHEAD bytes for each message",
 )
 
 # The size of each message that stays in the buffer until it is received.
@@ -29,8 +29,8 @@ def reserve(size: int, site: str) -> None:
     """Waits for earlier messages to leave. A deadlock then proves that the buffer is too small."""
     capacity = len(bytes_of(_attached[0])) if _attached else 0
     if size >= capacity:
-        room = f"the buffer has {capacity}" if _attached else "no buffer is attached"
-        fail(_NO_SPACE, with_rank(f"{site} sends {size} bytes, and {room}"))
+        room = f"the buffer is only {capacity} bytes" if _attached else "no buffer is attached"
+        fail(_NO_SPACE, with_rank(f"{site} sends {size} bytes, but {room}"))
     if size + BSEND_OVERHEAD > capacity:
         warn(site, _NO_OVERHEAD)
 
@@ -39,7 +39,7 @@ def reserve(size: int, site: str) -> None:
             del _stored[operation]
         return sum(_stored.values()) + size < capacity
 
-    space = Operation(awaited=f"space in the buffer of Attach_buffer (enlarge it) {CHECK_MARK}")
+    space = Operation(awaited=f"space in the attached buffer (attach a larger one) {CHECK_MARK}")
     space.held_for = [rank for each in list(_stored) for rank in each.peers]
     world.engine().wait_until(has_space, [space])
 

@@ -89,7 +89,7 @@ class Call:
     def _add_source(self, buffer: Buffer) -> None:
         region = Region(buffer, self.site)
         if writer := _being_written.overlap_with(region):
-            uses = f"{writer.site} writes it", f"{self.site} reads it"
+            uses = f"{writer.site} writes to the buffer", f"{self.site} reads the buffer"
             fail(_CHANGED, *map(with_rank, uses))
         self.sources.append(region)
 
@@ -102,7 +102,7 @@ class Call:
         if writer := _being_written.overlap_with(region):
             fail(_OVERLAP, with_rank(writer.site), with_rank(self.site))
         if reader := _being_read.overlap_with(region):
-            uses = f"{reader.site} reads it", f"{self.site} writes it"
+            uses = f"{reader.site} reads the buffer", f"{self.site} writes to the buffer"
             fail(_CHANGED, *map(with_rank, uses))
         self.targets.append(region)
         if self.defers_data and region.high:
@@ -156,7 +156,11 @@ class Call:
             return
         if any(region.checksum() != checksum for region, checksum in self._checksums.items()):
             now = next((line for _, line in program_lines()), "the end of the program")
-            fail(_CHANGED, with_rank(f"{self.site} uses it"), with_rank(f"it changed before {now}"))
+            fail(
+                _CHANGED,
+                with_rank(f"{self.site} uses the buffer"),
+                with_rank(f"the buffer was modified at some point before {now}"),
+            )
 
 
 class _Current(threading.local):

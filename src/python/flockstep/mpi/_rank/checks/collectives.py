@@ -90,7 +90,7 @@ def _compare_parts(call: Call, sent: Signature, wanted: Signature) -> None:
     # The result of a scattered reduction is only a part of what each rank contributes.
     if sent.size != wanted.size and "reduce_scatter" not in call.name.lower():
         sender = f"{sent.side} sends {sent.size} bytes"
-        fail(_COUNTS_DIFFER, sender, f"{wanted.side} expects {wanted.size}")
+        fail(_COUNTS_DIFFER, sender, f"{wanted.side} expects {wanted.size} bytes")
 
 
 @hook(buffer_steps, "is_in_place")

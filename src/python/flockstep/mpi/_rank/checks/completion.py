@@ -24,8 +24,8 @@ _NEVER_COMPLETED = Mistake(
 )
 _ABANDONED = Mistake(
     "is never completed",
-    "mpi4py may free a buffer that is in use",
-    "keep the request and call Wait",
+    "mpi4py may free the buffer while MPI is still using it",
+    "keep the request, and call Wait on it",
 )
 _FREED_UNSEEN = Mistake(
     "is freed without Wait after its message has arrived", _NEVER_COMPLETED.why,

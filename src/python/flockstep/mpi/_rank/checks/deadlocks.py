@@ -45,7 +45,9 @@ def _name_other_tag(describe: Any, receive: Receive) -> Any:
     with within(None), engine._lock:
         any_tag = Receive(receive.context, receive.source, ANY_TAG, receive.source)
         other = engine._matcher.find(any_tag, takes=False)
-    return describe(receive) + ("" if other is None else f" (one with tag {other.tag} has arrived)")
+    return describe(receive) + (
+        "" if other is None else f" (a message with tag {other.tag} has arrived instead)"
+    )
 
 
 @hook(Pipe, "tell")

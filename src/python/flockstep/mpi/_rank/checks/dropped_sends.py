@@ -20,7 +20,7 @@ from .reports import Mistake, fail, with_rank
 
 _FREED = Mistake(
     "a send request is dropped, and its buffer is freed before the message is received",
-    "MPI reads a large message only when it is received, so it crashes or sends garbage",
+    "MPI reads a large buffer only when the message is received, so it may crash or send garbage",
     "keep the request, and call Wait on it",
 )
 

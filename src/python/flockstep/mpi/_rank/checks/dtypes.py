@@ -12,7 +12,7 @@ from .reports import Mistake, fail, warn, with_rank
 DTYPE_DIFFERS = Mistake(
     "a datatype differs from the dtype of its array",
     "MPI reinterprets the bytes without converting them, so values are garbled or missing",
-    "use one dtype on all ranks and in windows, and make any datatype or its base type match it",
+    "use the same dtype on all ranks and in windows, and pass only datatypes based on that dtype",
 )
 WIDTH_DIFFERS = Mistake(
     "uses an integer datatype of the wrong width",
@@ -25,7 +25,7 @@ _FIELD_SPLIT = DTYPE_DIFFERS._replace(
 _COUNT_IN_ELEMENTS = Mistake(
     "uses the array's length as the count, with a datatype smaller than the array's elements",
     "MPI transfers only the first part of the array",
-    "omit the count and the datatype, or pass a slice if you mean that part",
+    "omit the count and the datatype, or pass a slice to transfer only part of the array",
 )
 
 
@@ -54,7 +54,7 @@ def check_coverage(parts: Sequence[Buffer], site: str) -> None:
         if is_one_integer and part._start[2] == 0 and not any(memory[total:actual.size]):
             warn(site, WIDTH_DIFFERS, describe_mismatch(actual, part))
         else:
-            covered = f"which covers {total} of its {len(memory)} bytes"
+            covered = f"which covers only {total} of the array's {len(memory)} bytes"
             details = f"{site} passes {describe_mismatch(actual, part)}, {covered}"
             fail(DTYPE_DIFFERS, with_rank(details))
         return

@@ -26,7 +26,7 @@ _HANDLES_MAX = 2000
 
 _LARGE_COUNT = Mistake(
     "has a count or displacement of 2**31 or more",
-    "libraries without the large counts of MPI 4, such as Open MPI 4 and 5, reject it",
+    "libraries that lack MPI 4's large-count support, such as Open MPI 4 and 5, reject the call",
     "transfer the data in parts, or use a larger datatype from Create_contiguous",
 )
 _LARGE_PICKLE = Mistake(
@@ -57,14 +57,14 @@ class _Handles:
         if len(self._sites) > _HANDLES_MAX:
             # The call that crosses the limit need not be the one that leaks.
             [(leaking, _)] = self._counts.most_common(1)
-            warn(leaking, self._leak, f"over {_HANDLES_MAX} exist")
+            warn(leaking, self._leak, f"more than {_HANDLES_MAX} so far")
 
     def remove(self, handle: int) -> None:
         if site := self._sites.pop(handle, None):
             self._counts[site] -= 1
 
 
-_communicators = _Handles("communicators", "MPICH runs out of them at about 2048")
+_communicators = _Handles("communicators", "MPICH allows only about 2048 communicators")
 _datatypes = _Handles("datatypes", "mpi4py never frees them, so MPI runs out of memory or handles")
 _knows_tag_limit = False
 
@@ -104,7 +104,7 @@ def _check_tag(checked_tag: Any, given: int) -> Any:
     if _knows_tag_limit and contexts.TAG_MAX - tag <= _PORTABLE_TAG_MAX:
         return tag
     if tag > _PORTABLE_TAG_MAX and call is not None and call.kind is Kind.MESSAGE:
-        warn(call.site, _LARGE_TAG, str(tag))
+        warn(call.site, _LARGE_TAG, f"tag {tag}")
     return tag
 
 

@@ -35,7 +35,7 @@ from .reports import Mistake, call_site, fail, with_rank
 _PKL5_IRECV = Mistake(
     "irecv is called on a communicator of mpi4py.util.pkl5",
     "mpi4py does not support it, and raises RuntimeError",
-    "use recv, or improbe followed by the message's irecv",
+    "use recv(), or call improbe() and then irecv() on the message that it returns",
 )
 _METHODS = (
     (Comm, r"(?i)i?[brs]?(send|recv).*", Kind.MESSAGE),

@@ -24,11 +24,11 @@ from .signatures import compare, signature_for, signature_of
 
 _OPEN_EPOCH = Mistake(
     "an access epoch of a window is never closed",
-    "MPI need not transfer the data until then, and Free fails with MPI_ERR_RMA_SYNC",
+    "MPI need not transfer the data until the epoch ends, and Free fails with MPI_ERR_RMA_SYNC",
     "call Fence again after the last transfer, Unlock after Lock, or Complete after Start",
 )
 _MISALIGNED = Mistake(
-    "a transfer begins within an element of a window's array",
+    "a transfer begins in the middle of an element of a window's array",
     "MPI multiplies the displacement by disp_unit, which is 1 by default, so values are garbled",
     "pass disp_unit=array.itemsize to Win.Create",
 )
@@ -40,7 +40,7 @@ _NEVER_FENCED = Mistake(
 _RESULT_REUSED = Mistake(
     "reuses a result buffer before its data have arrived",
     "MPI need not deliver the result before the window is synchronized",
-    "call Flush after each call",
+    "call Flush before you reuse the buffer",
 )
 _RAW_MEMORY = Array(None, (), False)
 

@@ -30,8 +30,8 @@ _TOO_LARGE = Mistake(
 )
 _PICKLE_AS_NUMBERS = Mistake(
     "a pickled object is received as an array of numbers",
-    "the lowercase methods send a pickle, whose bytes are garbage as numbers",
-    "pair send with recv, or Send with Recv",
+    "lowercase methods such as send() transfer a pickle, which is garbage when read as numbers",
+    "pair send() with recv(), or Send() with Recv()",
 )
 
 
@@ -106,7 +106,7 @@ def _match(match: Any, engine: Engine, receive: Receive, message: Message) -> No
 
 def _check_message(call: Call, sent: Signature) -> None:
     if call.room is not None and sent.size > call.room:
-        room = with_rank(f"{call.site} has room for {call.room}")
+        room = with_rank(f"{call.site} has room for only {call.room} bytes")
         fail(_TOO_LARGE, f"{sent.side} sends {sent.size} bytes", room)
     if not call.targets:
         return

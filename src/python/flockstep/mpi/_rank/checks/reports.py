@@ -51,7 +51,7 @@ def warn(site: str, mistake: Mistake, details: str | None = None) -> None:
         return
     _warned.add(key)
     what = with_rank(key if details is None else f"{key} ({details})")
-    text = f"flockstep: warning: {what}: {mistake.why}; {mistake.fix}"
+    text = f"flockstep: warning: {what}. Why: {mistake.why}. Fix: {mistake.fix}."
     if world.to_master is not None:
         world.to_master.tell(CheckWarning(key, text))
     else:

@@ -19,8 +19,9 @@ _TYPES_DIFFER = Mistake(
 )
 _REORDERED = Mistake(
     "mixes Fortran order and C order",
-    "MPI copies memory as it is, which shuffles the elements",
-    "use one order on both sides, as with numpy.ascontiguousarray or tensor.contiguous()",
+    "MPI copies the memory without reordering it, so the elements end up in the wrong positions",
+    "use the same order on both sides, for example with numpy.ascontiguousarray "
+    "or tensor.contiguous()",
 )
 
 # A predefined type's name, its representation ("" matches anything), and a length in bytes.

@@ -58,9 +58,13 @@ class OpenFile(Resource):
 
     def check_access(self, writes: bool) -> None:
         if writes and self.amode & MODE_RDONLY:
-            raise MpiError(ERR_READ_ONLY, f"{self._path!r} was opened with MODE_RDONLY")
+            raise MpiError(
+                ERR_READ_ONLY, f"cannot write to {self._path!r}, which was opened with MODE_RDONLY"
+            )
         if not writes and self.amode & MODE_WRONLY:
-            raise MpiError(ERR_ACCESS, f"{self._path!r} was opened with MODE_WRONLY")
+            raise MpiError(
+                ERR_ACCESS, f"cannot read {self._path!r}, which was opened with MODE_WRONLY"
+            )
 
     def close(self) -> None:
         self.is_open = False

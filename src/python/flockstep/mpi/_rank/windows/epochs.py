@@ -27,7 +27,9 @@ def begin_access(window: Window, rank: int) -> None:
     if window.posts is not None and rank in window.posts:
         wait_for([window.posts[rank]])
     elif not (rank in window.locked or window.is_fenced or window.flavor == WIN_FLAVOR_SHARED):
-        raise MpiError(ERR_RMA_SYNC, f"call Fence, Lock or Start before accessing rank {rank}")
+        raise MpiError(
+            ERR_RMA_SYNC, f"call Fence, Lock or Start before accessing the window of rank {rank}"
+        )
 
 
 class Epochs(WindowHandle):
@@ -116,7 +118,9 @@ class Epochs(WindowHandle):
         window = self._require()
         for rank in ranks:
             if rank in window.locked:
-                raise MpiError(ERR_RMA_SYNC, f"this rank has already locked rank {rank}")
+                raise MpiError(
+                    ERR_RMA_SYNC, f"this rank has already locked the window of rank {rank}"
+                )
         asks = not assertion & MODE_NOCHECK
         window.locked.update(dict.fromkeys(ranks, asks))
         if asks:
@@ -126,7 +130,7 @@ class Epochs(WindowHandle):
         window = self._require()
         for rank in ranks:
             if rank not in window.locked:
-                raise MpiError(ERR_RMA_SYNC, f"this rank has not locked rank {rank}")
+                raise MpiError(ERR_RMA_SYNC, f"this rank has not locked the window of rank {rank}")
         for rank in ranks:
             if window.locked.pop(rank):
                 window.origin.unlock(rank)

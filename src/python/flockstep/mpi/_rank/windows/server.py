@@ -84,7 +84,9 @@ class Server:
     def serve_until_all_end(self) -> None:
         """The program has ended without freeing a window, which other ranks may still use."""
         self._engine.pipe.tell(Finalizes())
-        awaited = Operation(awaited="the other ranks, because a window or file is still open")
+        awaited = Operation(
+            awaited="the other ranks, because its program ended with a window or file still open"
+        )
         self._engine.wait_until(lambda: self._engine.finalization.is_done, [awaited])
 
     def _serve(self) -> None:

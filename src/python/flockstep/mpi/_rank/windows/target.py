@@ -112,7 +112,10 @@ class Target:
             memory = self._attached[start]
             if region.lies_within(start, len(memory)):
                 return memory, region.offset - start
-        text = f"{region.layout.size} bytes at {region.offset:#x} are not attached to the window"
+        text = (
+            f"the {region.layout.size} bytes at address {region.offset:#x} "
+            "are not attached to the window"
+        )
         raise MpiError(ERR_RMA_RANGE, text)
 
     def _reply(self, call: Call, data: Bytes = b"") -> None:

@@ -126,7 +126,7 @@ class Win(Epochs, Transfers, Attributes, Exporter):  # type: ignore[misc]
 
     def _require_flavor(self, flavor: int, constructor: str) -> Window:
         if self.flavor != flavor:
-            raise MpiError(ERR_RMA_FLAVOR, f"this call needs a window from Win.{constructor}")
+            raise MpiError(ERR_RMA_FLAVOR, f"this call requires a Win.{constructor} window")
         return self._require()
 
 
