@@ -65,7 +65,7 @@ const describe = (request: AgentRequest): string | null => {
     return request.root === undefined ? request.kind : `${request.kind} with root ${request.root}`;
   if (request.type === 'send') return `send to ${request.to} with tag ${request.tag}`;
   if (request.type === 'call')
-    return `a call to procedure '${request.procedure}' on rank ${request.peer}`;
+    return `a call to procedure '${request.procedure}' on peer ${request.peer}`;
   if (request.type === 'lock') return describeLock(request.name);
   if (request.type !== 'receive') return null;
   const { from = 'anybody', tag } = request;
