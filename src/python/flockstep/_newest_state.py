@@ -61,7 +61,7 @@ def folder_of_states(directory: str, epoch: str) -> str:
             return os.path.join(folder, "iterations")
     raise FlockstepError(
         "E_USAGE",
-        "state: cannot find the coordination directory; "
+        "cannot find the coordination directory, which holds the state; "
         "open the directory that was passed to `Master` as `dir`",
     )
 

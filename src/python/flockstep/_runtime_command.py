@@ -27,7 +27,9 @@ def find_command() -> str:
     found = shutil.which(BUNDLED) or shutil.which(name)
     if found is None:
         raise FlockstepError(
-            "E_COMMAND", f"{name} was not found: install the wheel, or put the command in PATH"
+            "E_COMMAND",
+            f"the command {name!r} was not found; install the flockstep wheel, which includes "
+            "it, or add it to PATH",
         )
     return found
 

@@ -59,12 +59,12 @@ CAUTIONS = {
         "changes to those files, declare each one with flockstep.reads(path) in the call"
     ),
     "large": (
-        f"the directory {{}} has more than {ENTRIES_MAX} entries, so it is not compared; declare "
-        "the files that a call needs with flockstep.reads(path)"
+        f"the directory {{}} has more than {ENTRIES_MAX} entries, so changes in it do not make "
+        "results outdated; declare the files that a call needs with flockstep.reads(path)"
     ),
     "changed": (
-        "files in {} changed while a call ran and are treated as output; if you edited one, pass "
-        'rerun="all" and declare the inputs of a call with flockstep.reads(path)'
+        "files in {} changed while a call ran, so they are treated as output, not input. "
+        'If one is an input, declare it with flockstep.reads(path) and pass rerun="all"'
     ),
     "failure": (
         "a file that a call uses could not be tracked ({}), so changes to it may go unnoticed; if "

@@ -28,7 +28,7 @@ class Connection:
 
     def __init__(self, output: str, options: Mapping[str, object]) -> None:
         if not self.is_allowed:
-            raise RuntimeError("a module opens an executor at import time")
+            raise RuntimeError("an imported module cannot create an Executor at import time")
         environment = environment_without_preloads() or dict(os.environ)
         if options.get("nodes") is None:
             environment[AUTHKEY] = multiprocessing.current_process().authkey.hex()

@@ -196,6 +196,7 @@ class Assignments:
             lines = messages.read().decode(errors="replace").splitlines()
         self._notices.say(
             f"the workers will not see values that the script assigned in {', '.join(modules)}, "
-            f"because the import failed in a new process: {lines[-1] if lines else status}"
+            "because a trial import in a new process failed: "
+            f"{lines[-1] if lines else f'exit status {status}'}"
         )
         return None

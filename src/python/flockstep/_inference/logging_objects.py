@@ -58,7 +58,7 @@ def load_copy(copy: Copy | None) -> Any:
     try:
         return None if content is None else pickle.loads(content)
     except Exception as error:
-        print_notice(f"{name} in the script's logging setup cannot be loaded here: {error!r}")
+        print_notice(f"this worker cannot load {name} from the script's logging setup: {error!r}")
         return None
 
 

@@ -40,7 +40,7 @@ def reads(path: Path) -> Path:
     try:
         report_to_worker(name)
     except OSError as error:
-        text = f"flockstep.reads has no effect: this process cannot reach its worker: {error}"
+        text = f"flockstep.reads has no effect, as this process cannot reach its worker ({error})"
         warnings.warn(text, RuntimeWarning, stacklevel=2)
     return path
 

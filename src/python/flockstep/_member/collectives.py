@@ -145,17 +145,17 @@ class Collectives:
 
 def _valid_deadline(deadline: float | None) -> float | None:
     if deadline is not None and not 0 <= deadline <= _DEADLINE_SECONDS_MAX:
-        raise FlockstepError("E_USAGE", f"the deadline {deadline} must be between 0 s and 24 days")
+        raise FlockstepError("E_USAGE", f"`deadline` must be from 0 s to 24 days, not {deadline}")
     return deadline
 
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"the kind {kind!r} must be a short lowercase word")
+        raise FlockstepError("E_USAGE", f"`kind` must be a short lowercase word, not {kind!r}")
     return kind
 
 
 def _valid_root(root: int) -> int:
     if not 0 <= operator.index(root) <= RANK_MAX:
-        raise FlockstepError("E_USAGE", f"the root {root} is not a valid rank")
+        raise FlockstepError("E_USAGE", f"`root` must be a valid rank, not {root}")
     return int(root)

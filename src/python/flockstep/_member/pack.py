@@ -133,7 +133,8 @@ class Parts:
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
         if len(self._path) >= VALUE_DEPTH_MAX:
             raise FlockstepError(
-                "E_USAGE", f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX}"
+                "E_USAGE",
+                f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX} levels",
             )
         if len(self._path) >= _INLINE_DEPTH_MAX:
             self._is_refused = True
@@ -149,7 +150,8 @@ class Parts:
             text = self._text_of_key(key)
             if text in visited:
                 self._refuse(
-                    f"a dict with two keys that both convert to {text}", "use keys of one type"
+                    f"a dict with two keys that both convert to the string {text!r}",
+                    "use keys of one type",
                 )
             visited[text] = self._visit_at(text, each)
         if not all(isinstance(key, str) for key in value):
@@ -190,7 +192,7 @@ class Parts:
         numpy, dtype = self._numpy, value.dtype
         is_scalar = isinstance(value, numpy.generic)
         if not is_scalar and type(value) is not numpy.ndarray:
-            self._refuse(f"a {type(value).__name__}", "send plain arrays, as from numpy.asarray")
+            self._refuse(f"a {type(value).__name__}", "convert it with numpy.asarray")
         if dtype.name not in ELEMENTS or dtype.names is not None:
             self._refuse(f"of the NumPy type {dtype}", "send numbers or booleans")
         kind = {"class": "scalar"} if is_scalar else {}

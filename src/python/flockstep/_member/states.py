@@ -135,7 +135,7 @@ def decode_state(value: Any) -> Any:
     except Exception as error:
         raise FlockstepError(
             "E_USAGE",
-            f"the state cannot be loaded ({type(error).__name__}: {error}); the stored state is "
-            "kept: make its classes importable again, or pass a different `version` to restart "
+            f"the state cannot be loaded ({type(error).__name__}: {error}). It is still stored; "
+            "make its classes importable again, or pass a different `version` to restart "
             "from scratch",
         ) from error

@@ -141,7 +141,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed)
     except OSError as error:
-        text = f"cannot read the value {packed['path']}: {error.strerror}"
+        text = f"cannot read the value stored in {packed['path']}: {error.strerror}"
         raise FlockstepError("E_RECORD", text) from error
 
 

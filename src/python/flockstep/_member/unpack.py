@@ -69,7 +69,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size does not match its arrays")
+            raise ValueError("its size does not match the sizes in its header")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -81,7 +81,8 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
             _restore(root, mark)
         return root[0]
     except (ValueError, LookupError, TypeError, AttributeError) as error:
-        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
+        text = f"a received or stored value is damaged: {error}"
+        raise FlockstepError("E_RECORD", text) from None
 
 
 class _ChunkStream(io.RawIOBase):
@@ -171,7 +172,7 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
     dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
     size, typecode = ELEMENTS[dtype]
     if math.prod(shape) * size != mark["bytes"]:
-        raise ValueError("an array does not fit its shape")
+        raise ValueError("an array's size does not match its shape")
     if kind.startswith("array"):
         own = kind[len("array"):]
         return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])

@@ -34,7 +34,7 @@ def launch_of(options: Options) -> Launch:
     # mpiexec prefers PATH, and Python the current directory.
     if found is None or (is_here and not options.is_mpiexec):
         if not os.path.exists(name):
-            where = "" if "/" in name else ", here or in PATH"
+            where = "" if "/" in name else " in the current directory or in PATH"
             raise usage_error(f"the program {name} does not exist{where}")
         found = os.path.join(os.curdir, name)
         if _is_python_source(found):

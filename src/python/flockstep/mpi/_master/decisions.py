@@ -88,7 +88,7 @@ class Decisions:
             return ""
         return (
             f"flockstep: warning: {ranks_text(others)} did not call the same collectives on "
-            f"COMM_WORLD, with the same roots, as rank {known[0][0]}, so the results may be wrong"
+            f"COMM_WORLD as rank {known[0][0]}, or used other roots, so the results may be wrong"
         )
 
     def _fail(self, failure: Failure | None) -> Failure:

@@ -19,7 +19,7 @@ def slots_of_file(flag: str, path: str) -> int:
         with open(path, errors="replace") as file:
             counts = _counts(flag, [line.partition("#")[0] for line in file])
     except OSError as error:
-        raise usage_error(f"{flag} {path} cannot be read: {error.strerror}") from error
+        raise usage_error(f"cannot read the host file {path} ({flag}): {error.strerror}") from error
     # Open MPI gives all cores to a host that is listed once without a count. -f is MPICH's option.
     if counts == [None] and flag.lstrip("-") != "f":
         return processors_here()

@@ -115,10 +115,13 @@ class Meeting:
             if each["ranks"] != blocks.ranks:
                 raise usage_error(
                     f"the master on {each['host']} has -n {each['ranks']}, but this one has -n "
-                    f"{blocks.ranks}; pass the total number of ranks to each"
+                    f"{blocks.ranks}; give every master the same -n, the total number of ranks"
                 )
             if each.get("check", False) != own["check"]:
-                raise usage_error("pass --check to all masters or to none")
+                raise usage_error(
+                    f"this master and the one on {each['host']} disagree about --check; "
+                    "pass --check to all masters or to none"
+                )
             if each["program"] != own["program"] and not self.placement.is_named:
                 differs = f"runs {each['line']!r}, but this one runs {own['line']!r}"
                 if each["line"] == own["line"]:

@@ -68,7 +68,9 @@ def parse_mpiexec(arguments: Sequence[str]) -> Options | str:
         raise usage_error('each program separated by ":" needs its own -n')
     run.ranks = sum(counts) or None
     if run.binds_several_cores and not (run.ranks or run.ranks_per_host):
-        raise usage_error("this mpiexec does not derive the number of ranks from PE=; pass -n")
+        raise usage_error(
+            "this mpiexec does not derive the number of ranks from PE= in --map-by; pass -n"
+        )
     return run
 
 

@@ -142,7 +142,7 @@ def parse(arguments: Sequence[str]) -> Options | str:
         if flag == "--env":
             if not set(arguments) <= {"--env", "--check"}:
                 example = 'eval "$(python -m flockstep.mpi --env)"'
-                raise usage_error(f"--env can only be combined with --check: {example}")
+                raise usage_error(f"--env takes no other argument except --check; run: {example}")
             return shell_lines(checks="--check" in arguments)
         if flag == "--check":
             if equals:
@@ -151,7 +151,7 @@ def parse(arguments: Sequence[str]) -> Options | str:
             continue
         if flag not in _COUNTS and flag not in _TEXTS:
             hint = suggestion_for(flag, (*_COUNTS, *_TEXTS, "--check", "--env")) or (
-                "pass Python's options before -m flockstep.mpi, or see --help"
+                "see --help (options for Python itself go before -m flockstep.mpi)"
             )
             raise usage_error(f"unknown option {flag}; {hint}")
         if not equals and words:

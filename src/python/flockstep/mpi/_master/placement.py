@@ -59,7 +59,7 @@ def placement_of(options: Options) -> Placement:
     masters, run, is_named = ask_launcher()
     if masters == 1:
         if directory is not None and run is None:
-            raise usage_error("--dir needs --masters, because no launcher started this master")
+            raise usage_error("--dir needs --masters, except under a launcher such as srun")
         return Placement(1)
     if directory is not None:
         return Placement(masters, os.path.abspath(directory), is_launched=True, is_named=is_named)

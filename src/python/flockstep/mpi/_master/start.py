@@ -86,7 +86,10 @@ def _blocks_of(options: Options, placement: Placement) -> Blocks:
             f"-n {blocks.ranks} is too small: each of the {blocks.masters} masters needs a rank"
         )
     if blocks.ends and len(blocks.ends) != blocks.masters:
-        raise usage_error("another launcher's environment variables override srun's; unset them")
+        raise usage_error(
+            "environment variables left by another launcher give a different number of masters "
+            "than srun started; unset that launcher's variables"
+        )
     return blocks
 
 
@@ -96,8 +99,9 @@ def _note_unused_hosts(options: Options, placement: Placement) -> None:
         return
     launcher = "srun --ntasks-per-node 1" if slurm_slots() else "the batch system's launcher"
     print(
-        f"flockstep: this run uses only this host, {os.uname().nodename}, of the job's "
-        f"{host_count()} hosts; to use all, start `python -m flockstep.mpi` with {launcher}",
+        f"flockstep: the batch job has {host_count()} hosts, but the run uses only this host "
+        f"({os.uname().nodename}); to use them all, start `python -m flockstep.mpi` with "
+        f"{launcher}",
         file=sys.stderr,
     )
 

@@ -201,7 +201,9 @@ class Supervisor:
             else:
                 self._note_exit(endpoint, failure)
         elif isinstance(notice, TestFailed):
-            self._say(f"flockstep: {endpoint.name} is waiting after this failure:\n{notice.text}")
+            self._say(
+                f"flockstep: {endpoint.name} is blocked after this test failure:\n{notice.text}"
+            )
         elif isinstance(notice, (CheckWarning, GivesUp)):
             self._report(notice)
         elif isinstance(notice, Collectives):
@@ -210,8 +212,7 @@ class Supervisor:
     def _attach(self, endpoint: Endpoint, pid: int) -> None:
         if endpoint.is_in_program:
             what = (
-                "started another MPI program while the previous one was running, or after it "
-                "crashed"
+                "started another MPI program, but its previous one is still running or has crashed"
             )
             return self._fail(Failure(1, f"{endpoint.name} {what}"))
         endpoint.attach(pid)
@@ -399,7 +400,7 @@ class Supervisor:
             if self._meeting is not None:
                 self._meeting.publish([summary, *self._last_lines], has_failed=True)
         elif self._meeting is not None and not self._meeting.placement.is_launched:
-            where = f"; see the master of rank 0 on {self._meeting.hosts[0]}"
+            where = f"; for details, see the output of the master on {self._meeting.hosts[0]}"
             self._say(f"flockstep: {summary}{where if failure.details else ''}")
 
     def _end_ranks(self, failure: Failure, spared: Endpoint | None) -> None:

@@ -31,7 +31,11 @@ def darray(
     psizes: list[int], order: int,
 ) -> Layout:
     if math.prod(psizes) != size or not 0 <= rank < size:
-        raise MpiError(ERR_ARG, f"rank {rank} of {size} does not fit the process grid {psizes}")
+        raise MpiError(
+            ERR_ARG,
+            f"size ({size}) must equal the product of psizes ({psizes}), and rank ({rank}) must be "
+            "from 0 to size - 1",
+        )
     for axis in _fastest_first(len(gsizes), order):
         ranks = 1 if distribs[axis] == DISTRIBUTE_NONE else psizes[axis]
         # The grid of the ranks has the order of C, whatever the order of the array.

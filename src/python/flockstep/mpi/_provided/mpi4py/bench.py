@@ -32,7 +32,7 @@ def ringtest(comm: Any, args: Sequence[str] | None = None, verbose: bool = True)
     parser.add_argument("-l", "--loop", type=int, default=1, help="number of timed loops")
     options = parser.parse_args(args)
     if min(options.size, options.skip, options.loop) < 0:
-        parser.error("a count cannot be negative")
+        parser.error("--size, --skip and --loop cannot be negative")
     comm.Barrier()
     _pass_around(comm, options.size, options.skip)
     began = MPI.Wtime()

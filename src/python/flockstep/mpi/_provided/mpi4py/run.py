@@ -77,7 +77,7 @@ def main() -> None:
 def _set_rc(setting: str) -> None:
     key, _, value = (part.strip() for part in setting.partition("="))
     if not value or not hasattr(rc, key):
-        _refuse(f"-rc needs KEY=VALUE with an attribute of mpi4py.rc, not {setting!r}")
+        _refuse(f"-rc needs KEY=VALUE, where KEY is an attribute of mpi4py.rc; got {setting!r}")
     with contextlib.suppress(ValueError, SyntaxError):
         value = ast.literal_eval(value)
     setattr(rc, key, value)

@@ -24,7 +24,7 @@ def from_numpy_dtype(dtype: Any) -> Any:
     """Returns a new datatype, which the caller commits and frees."""
     dtype = _dtype(dtype)
     if dtype.hasobject:
-        raise ValueError(f"the dtype {dtype} holds Python objects")
+        raise ValueError(f"the dtype '{dtype}' holds Python objects, so it has no MPI datatype")
     if not dtype.isnative:
         raise ValueError(f"the dtype {dtype} does not have this machine's byte order")
     if dtype.names is not None:
@@ -52,7 +52,7 @@ def to_numpy_dtype(datatype: Any) -> Any:
     itemsize = datatype.extent if datatype.true_ub <= datatype.extent else datatype.ub
     dtype = _converted(datatype, itemsize)
     if dtype.itemsize != itemsize:
-        raise ValueError(f"the dtype {dtype} cannot have an extent of {itemsize}")
+        raise ValueError(f"cannot convert a datatype with extent {itemsize} to the dtype '{dtype}'")
     return dtype
 
 
@@ -81,7 +81,7 @@ def _converted(datatype: Any, itemsize: int) -> Any:
     elif "INDEXED" in combiner:
         starts = given["displacements"]
     else:
-        raise ValueError(f"this {combiner.lower()} datatype has no dtype")
+        raise ValueError(f"cannot convert this {combiner} datatype to a NumPy dtype")
     unit = 1 if combiner.startswith("H") else base.extent
     lengths = given.get("blocklengths") or [given["blocklength"] for _ in starts]
     formats = [(element, (length,)) for length in lengths]
