@@ -170,7 +170,7 @@ describe('doctor under faults', { skip: shimMissing }, () => {
     const codes = record.findings.map(({ code }) => code);
     assert.ok(codes.includes('does-not-answer') && codes.includes('left-behind'));
     const silent = record.findings.find(({ code }) => code === 'does-not-answer');
-    assert.match(silent?.detail ?? '', /write_back did not return within 2 s/);
+    assert.match(silent?.detail ?? '', /'write_back' check did not finish within 2 s/);
     const [left] = readdirSync(root);
     assert.equal(
       record.findings.find(({ code }) => code === 'left-behind')?.detail,

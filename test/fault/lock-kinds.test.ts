@@ -164,7 +164,10 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
       assert.match(`${status.status} ${status.stdout}`, /^1 .*: ended by a failure\n/);
       assert.equal((await command(['wait', here])).status, 70);
       const verified = await command(['verify', here]);
-      assert.match(`${verified.status} ${verified.stdout}`, /^0 .* but a proof failed.*1 failed/);
+      assert.match(
+        `${verified.status} ${verified.stdout}`,
+        /^0 .* but a lock proof failed.*\n.*\nChecked .*1 failed/,
+      );
     },
   );
 

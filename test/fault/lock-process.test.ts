@@ -150,8 +150,8 @@ describe('a lock process', () => {
     const lock = await open(locks, 'a.lock');
     const pid = onlyPid(locks);
     locks.close();
-    assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was stopped during shutdown/);
-    await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /already been shut down/));
+    assertFailed(await lock.tryExclusive(), 'ELOCKGONE', /was shut down before it could finish/);
+    await assert.rejects(open(locks, 'a.lock'), failsWith('E_LOCK', /can no longer take locks/));
     await waitUntil(() => !isRunning(pid), 'the lock process to end');
   });
 });

@@ -103,7 +103,7 @@ for (const mode of BAD_MOUNTS)
       const job = new Job(world, 2, mode === 'hang' ? 25_000 : 6_000);
       await job.atWork();
       const message = await refusalOf(job.join(2));
-      assert.match(message, /^host host-2 may not join/);
+      assert.match(message, /^host host-2 cannot join/);
       assert.doesNotMatch(message, /host-[01]/);
       golden(t, message);
       await job.assertUntouched();
@@ -201,7 +201,7 @@ test("P-196: a joiner on a member's client needs no separate lock proof, but is 
     const probes = async (): Promise<string> => 'advisory_lock_exclusion: a second process got it';
     const ranked = { ...JOINING, join: undefined, size: 2, rank: 1 } as unknown as MasterOptions;
     for (const unfit of [JOINING, ranked].map((as) => job.join(1, (p) => ({ ...p, probes }), as)))
-      assert.match(await refusalOf(unfit), /may not join.*a second process got it/);
+      assert.match(await refusalOf(unfit), /cannot join.*a second process got it/);
     await job.assertUntouched();
     assert.equal(job.views, 2);
   }));

@@ -66,7 +66,7 @@ for (const failFast of [false, true])
       assert.ok(root && peer);
       await world.sleep(maxTime.ms - DEADLINE_MS);
       const asked = await (await peer.calls.promise).call(0, 'flockstep.renew', {});
-      assert.match(JSON.stringify(asked), /leaves no time for a renewal/);
+      assert.match(JSON.stringify(asked), /too close to its time limit to renew the lock proof/);
       for (const { outcome, events } of masters) {
         const { error, summary } = await outcome();
         assert.equal(error?.code, 'E_INTERRUPTED', error?.message);
@@ -90,7 +90,7 @@ test('every master reports the same statistics after a failed renewal', () =>
       assert.equal((await outcome()).exitCode, 70);
       assert.equal(
         printed(events),
-        'flockstep: lock renewals: latest proof number 2, 2 attempts, 1 success, 1 failure\n',
+        'flockstep: lock renewals: 2 attempts, 1 success, 1 failure (the latest proof is number 2)\n',
       );
       const { renewals } = (await counters.promise)();
       const { lastFailure, lastSeconds, totalSeconds, ...counts } = renewals ?? assert.fail();
@@ -122,7 +122,7 @@ test('a failed first proof after a view change is reported as generation 0', () 
       assert.deepEqual([exitCode, summary?.view, summary?.renewals?.failures], [70, 2, 1]);
       assert.equal(
         printed(events),
-        'flockstep: lock renewals: latest proof number 0, 1 attempt, 0 successes, 1 failure; ' +
+        'flockstep: lock renewals: 1 attempt, 0 successes, 1 failure (the latest proof is number 0); ' +
           'in 1 earlier view: 1 attempt, 1 success, 0 failures\n',
       );
       const { attempts, lastFailure = '' } = (await counters.promise)().renewals ?? {};

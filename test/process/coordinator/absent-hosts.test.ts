@@ -152,7 +152,7 @@ describe('on other hosts', { skip: lyingMissing || otherHostsMissing }, () => {
     await haveBegun(fixture, 2);
     const bad = await startJoining(t, fixture, { output: join(b.point, 'out'), host: 'bad' }).ended;
     assert.equal(bad.status, 65, bad.stderr);
-    assert.match(bad.stderr, /host bad may not join/);
+    assert.match(bad.stderr, /host bad cannot join/);
     assert.doesNotMatch(bad.stderr, /good.*\[E_NOT_QUALIFIED\]/);
     const { absent = [], view } = await statusOf(output);
     assert.deepEqual(

@@ -142,7 +142,7 @@ describe('programs in JavaScript', { concurrency: 2 }, () => {
     );
     assert.match(
       (await endsOf(members))[0]?.stderr ?? '',
-      /ignores the option failfast; did you mean failFast/,
+      /ignores the unknown option `failfast`; did you mean `failFast`/,
     );
     assert.equal((await startCli(context, ['wait', join(root, 'out')]).ended).status, 0);
   });

@@ -126,7 +126,10 @@ test('status distinguishes running, killed and failed jobs', async (t) => {
   writeFileSync(join(dir, 'aborts', '1.json'), sealRecord(abort));
   const failed = await command(['status', dir]);
   assert.equal(failed.status, 1);
-  assert.match(failed.stdout, /ended {2}by master 1, E_CONTROL: the lock \?\[31mfailed\n/);
+  assert.match(
+    failed.stdout,
+    /ended {2}by master 1 with error E_CONTROL: the lock \?\[31mfailed\n/,
+  );
   assert.equal((await statusOf(dir)).state, 'failed');
 });
 

@@ -58,7 +58,7 @@ test('a named placeholder without --header and a pipeline without a shell are re
   writeFileSync(join(cwd, 'grid.csv'), 'n,k\n10,a\n');
   const refused: [words: string[], said: RegExp][] = [
     ['--table grid.csv -- echo {n} {seed} ::: seed 1'.split(' '), /\{seed\}: pass "--header :"/],
-    [['--', 'ls {} | wc', ':::', 'a'], /write bash -o pipefail -c before it/],
+    [['--', 'ls {} | wc', ':::', 'a'], /write `bash -o pipefail -c` before it/],
   ];
   for (const [words, said] of refused) {
     const { status, stderr } = await command(['run', '--dry-run', ...words], { cwd });
@@ -73,7 +73,7 @@ test('an option from another tool is rejected with a hint that names the flockst
     'run --chdir=x': /--workdir sets/,
     'submit --mem 4G': /--memory-per-item sets.*--batch-option sets/,
     'submit --cpus-per-task 4': /--cpus-per-item sets.*--cpus sets/,
-    'run -c4': /--cpus-per-item sets the CPUs per command\. /,
+    'run -c4': /--cpus-per-item sets the number of CPUs per command\. /,
     'run -A lab': /unknown option '-A'\. /,
   };
   for (const [line, hint] of Object.entries(hints)) {

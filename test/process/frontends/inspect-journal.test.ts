@@ -53,7 +53,7 @@ describe('inspect on RPC journals', () => {
     const file = await lookedAt(context, segment(context, linesOf(changes)));
     assert.equal(file.exitCode, 0);
     assert.equal(file.kind, 'journal');
-    assert.match(file.headline, /commit 4: 1 client, 1 session/);
+    assert.match(file.headline, /commit 4: 1 caller, 1 session/);
     golden(context, file.headline);
     const { session: reported, client, 'state of': states } = factsOf(file);
     assert.match(reported ?? '', /4 slots \(2 done\), 82 bytes/);
@@ -69,7 +69,7 @@ describe('inspect on RPC journals', () => {
     assert.equal(file.exitCode, 0);
     assert.match(file.headline, /commit 10\b/);
     golden(context, file.headline);
-    assert.match(factsOf(file)['made so far'] ?? '', /^7 clients/);
+    assert.match(factsOf(file)['made so far'] ?? '', /^7 callers/);
   });
 
   it('inspect treats a truncated last journal line as uncommitted, not as damage', async (context) => {

@@ -178,7 +178,7 @@ describe('registers', () => {
     writeFileSync(path, registerOf(4, 5));
     const { status, stdout } = await run(context, [path]);
     assert.equal(status, 0);
-    assert.match(stdout, /line 0 +update 4\n +line 1 +update 5\b.*current/);
+    assert.match(stdout, /first copy +update 4\n +second copy +update 5\b.*current/);
     golden(context, stdout);
   });
 
@@ -310,7 +310,11 @@ describe('files that inspect cannot interpret', () => {
     assert.deepEqual(
       files.map(({ exitCode, bytes, headline }) => [exitCode, bytes, headline]),
       [
-        [69, 200_000_000, 'is not a record: too large (200000000 bytes; the limit is 16777216)'],
+        [
+          69,
+          200_000_000,
+          'is not a flockstep record: too large (200000000 bytes; the limit is 16777216)',
+        ],
         [1, 200_000_000, 'job: too large (200000000 bytes; the limit is 1048576)'],
       ],
     );

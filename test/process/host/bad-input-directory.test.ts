@@ -78,7 +78,7 @@ test(
       );
       chownSync(path, NOBODY, NOBODY);
       chmodSync(path, 0o500);
-      assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /change its mode/);
+      assertRefused(asNobody(fixture), 'E_DIRECTORY', path, /chmod u\+rwx/);
       chmodSync(path, 0o700);
     }
     chmodSync(fixture.path, 0o700);

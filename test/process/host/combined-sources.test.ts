@@ -99,7 +99,7 @@ test('::: groups with invalid column names or incompatible input options are rej
     '--header : --input in -- echo ::: file 1': /two columns are called "file"/,
     '--header 2 --table grid.csv -- echo': /--header-line/,
     '--table grid.csv -- echo :::+ 1': /cannot pair/,
-    '--input in --feedback -- echo ::: 1': /conflicts with --feedback/,
+    '--input in --feedback -- echo ::: 1': /with ::: when you use --feedback/,
     '--input - -- echo :::: -': /only one list/,
   };
   for (const [line, said] of Object.entries(expected)) {

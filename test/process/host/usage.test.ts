@@ -72,7 +72,7 @@ test('results warns about items whose last line looks like JSON but cannot be pa
   assert.match(stdout, /^nan,1,-nan\r?$/m);
   assert.match(
     stderr,
-    /cannot read JSON fields for 2 items, such as dict: the last line is not valid JSON/,
+    /cannot read JSON fields for 2 items, such as dict: the last line of its output is too long or is not valid JSON/,
   );
   assert.equal((await listed('1,status')).stderr, '');
 });

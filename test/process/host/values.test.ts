@@ -53,7 +53,8 @@ test('table cells are passed as arguments and variables without shell expansion'
   assert.deepEqual(printedIn(output), ['1,5 before $(touch bad)|-a=1,5 $(touch bad) 1\n']);
   assert.ok(!existsSync(join(path, 'bad')));
   assert.equal(
-    first.stderr.match(/not exported as environment variables: taken/g)?.length,
+    first.stderr.match(/as environment variables, because their names are already in use: taken/g)
+      ?.length,
     1,
     first.stderr,
   );

@@ -53,7 +53,7 @@ test('commands printed by --dry-run include the change to --workdir', async (t) 
   const wrong = await command('run --workdir {} -- ./run.sh ::: cases/a/'.split(' '), { cwd });
   assert.match(wrong.stderr, /does not exist; for a program in --workdir, use \{\}\/run\.sh/);
   const { stderr } = await run('--dry-run --workdir {} -- sh legacy ::: cases/a/');
-  assert.match(stderr, /looks for legacy in its --workdir.*"\$PWD"\/legacy/);
+  assert.match(stderr, /will look for legacy in its --workdir.*"\$PWD"\/legacy/);
 });
 
 test('run warns about relative paths that resolve differently under --workdir and suggests a fix', async (t) => {
@@ -64,7 +64,7 @@ test('run warns about relative paths that resolve differently under --workdir an
     ':::',
     'cases',
   );
-  assert.match(stderr, /looks for \.\/legacy in its --workdir.*--with NAME=\.\/legacy/);
+  assert.match(stderr, /will look for \.\/legacy in its --workdir.*--with NAME=\.\/legacy/);
   assert.match(stderr, /to pass the absolute path, write cases\//);
   assert.match(stderr, /write --makes '\{out\}\/OUTPUT'/);
   const right = await run(

@@ -117,7 +117,7 @@ describe('a suspended worker host', { concurrency: true }, () => {
     process.kill(bench.pool.hostPid as number, 'SIGSTOP');
     bench.pool.killAll();
     await waitUntil(() => bench.deaths.length > 0, 'the host is given up');
-    assert.match(bench.deaths[0] ?? '', /worker 1 were not terminated within 10\.1 s/);
+    assert.match(bench.deaths[0] ?? '', /worker 1 could not be killed within 10\.1 s/);
     await waitUntil(() => processesWith(mark).length === 0, 'the command is gone');
   });
 
@@ -135,6 +135,6 @@ describe('a suspended worker host', { concurrency: true }, () => {
     run.child.kill('SIGTERM');
     const ended = await run.ended;
     assert.equal(ended.status, 75);
-    assert.match(ended.stderr, /were not terminated within 12 s/);
+    assert.match(ended.stderr, /could not be killed within 12 s/);
   });
 });

@@ -157,7 +157,10 @@ test('a failure to store long output is reported as truncation and does not fail
   assert.deepEqual([absent.exitStatus, absent.spooled?.stdout], [0, null]);
   assert.deepEqual([absent.stdout.bytes, absent.stdout.truncated], [6_888_896, true]);
   await waitUntil(() => bench.notices.length > 0, 'the notice');
-  assert.match(bench.notices[0] ?? '', /output-cut: stdout of item 0+1 is incomplete: .*ENOTDIR/);
+  assert.match(
+    bench.notices[0] ?? '',
+    /output-cut: the stored stdout of item 0+1 is incomplete: .*ENOTDIR/,
+  );
   const directory = mountSmall(t, 'size=1m');
   if (directory === null) return;
   const full = await bench.run(shell('seq 1000000'), { spool: { directory, bytesMax: UNBOUNDED } });

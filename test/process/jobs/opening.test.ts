@@ -33,7 +33,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   top: { words: ['top'], whole: /2 done/ },
   why: { words: ['why'], whole: /2 done/ },
   wait: { words: ['wait'], whole: /2 done/ },
-  verify: { words: ['verify'], whole: /all checks passed.* 2 items/ },
+  verify: { words: ['verify'], whole: /all checks passed.*\nChecked .* 2 items/ },
   leases: { words: ['leases', 'list'], whole: /0 leases/ },
   logs: { words: ['logs'], after: ['loud'], whole: /^loud$/m },
   results: { words: ['results'], whole: /^silent\tdone/m, readsResultsAlone: true },
@@ -194,7 +194,7 @@ test('a directory argument overrides the environment, and a warning is printed i
   assert.notEqual(epochOf(await say(['status', '--json'], other)), own);
   const both = await say(['status', 'out', '--dir', 'deep/records', '--json']);
   assert.notEqual(epochOf(both), own);
-  assert.match(both.stderr, /^flockstep: warning: out is ignored: [^\n]*\n$/);
+  assert.match(both.stderr, /^flockstep: warning: the argument 'out' is ignored, [^\n]*\n$/);
   const same = await say(['verify', 'deep/er/far', '--dir', 'deep/records']);
   assert.match(same.stdout, /2 results\n/);
   assert.equal(same.stderr, '');

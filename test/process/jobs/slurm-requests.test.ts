@@ -57,7 +57,11 @@ test(
       const { stdout, stderr } = await site.run(
         `${submit(`${options} --sbatch=--hold`)}; squeue -h -o %m`,
       );
-      assert.deepEqual([stdout.trim(), stderr.includes('all memory')], [memory, isWarned], options);
+      assert.deepEqual(
+        [stdout.trim(), stderr.includes("all of a node's memory")],
+        [memory, isWarned],
+        options,
+      );
     }
 
     await site.run(`touch hold; ${submit('--nodes 2')}`);

@@ -37,7 +37,7 @@ test('verify ignores a deleted superseded result and explains how to rerun a los
   await run('second');
   shell.remove(record);
   const ofBatch = await shell.expect(1, 'verify out --contents');
-  assert.match(ofBatch.stderr, /^[^\n]*the command that selected them with --rerun changed\n$/);
+  assert.match(ofBatch.stderr, /^[^\n]*the command that made them, adding --rerun changed\n$/);
   await run('first');
   await shell.expect(0, 'verify out --contents');
 });

@@ -274,7 +274,10 @@ describe('verify', () => {
     );
     assert.ok(record.transactions >= 8);
     const { stdout } = await command(['verify', job.dir, '--output', job.output]);
-    assert.match(stdout, /all checks passed: job [0-9a-f]{12}, 2 views, .*16 items, 16 results/);
+    assert.match(
+      stdout,
+      /all checks passed in job [0-9a-f]{12}\nChecked 2 views, .*16 items, 16 results/,
+    );
     assert.equal(readdirSync(job.output, { recursive: true }).length, prior, 'it writes nothing');
   });
 
@@ -294,7 +297,7 @@ describe('verify', () => {
     rmSync(firstResult(job));
     const ended = await command(['verify', job.dir, '--output', job.output]);
     assert.equal(ended.status, 1);
-    assert.match(ended.stdout, /1 problem found: job/);
+    assert.match(ended.stdout, /1 problem found in job/);
     assert.match(
       ended.stdout,
       /out\/results\/.*: is missing, but the ledger records the item as done/,

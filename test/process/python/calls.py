@@ -246,7 +246,7 @@ class Calls(unittest.TestCase):
         run("flockstep", "run", "--output=other", "--", "echo", '{"n": {}}', ":::", "7")
         self.assertEqual(flockstep.open("other").results()[0]["n"], 7)
         for options, text in [
-            ({"output": "other"}, "command-line job"),
+            ({"output": "other"}, "from the command line"),
             ({"time": "2h"}, "requires nodes="),
             ({"wokers": 2}, "wokers"),
         ]:

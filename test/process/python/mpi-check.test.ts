@@ -23,7 +23,7 @@ const REPORTS = new Map([
   ['unlike', /ranks disagree on a collective or its root\n.* with root \d/],
   ['counts', /ranks disagree on the amount of data in a collective/],
   ['dtype', /a datatype differs from the dtype of its array/],
-  ['misaligned', /a transfer begins within an element of a window's array/],
+  ['misaligned', /a transfer begins in the middle of an element of a window's array/],
   ['pickle', /a pickled object is received as an array of numbers/],
   ['dropped', /a send request is dropped, and its buffer is freed/],
   ['epoch', /an access epoch of a window is never closed/],
@@ -113,12 +113,12 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
   test('a --check deadlock report names the communicator and an unmatched tag', async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'near_misses');
     assert.match(stderr, /rank 0: waiting in Barrier \(communicator from Dup at checked\.py/);
-    assert.match(stderr, /rank 1: .* with tag 2 \(one with tag 1 has arrived\)/);
+    assert.match(stderr, /rank 1: .* with tag 2 \(a message with tag 1 has arrived instead\)/);
   });
 
   test("--check prints another rank's test failure before its own report", async (context) => {
     const { stderr } = await check(context, 1, PROGRAMS, 'after_failed_test');
-    assert.match(stderr, /rank 0 .* after this failure:.*the cause.*disagree on the element/s);
+    assert.match(stderr, /rank 0 .* after this test failure:.*the cause.*disagree on the element/s);
   });
 
   test('mpiexec --check is rejected with a hint to set FLOCKSTEP_MPI_CHECK=1', async (context) => {

@@ -81,7 +81,7 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
         const options = runner === 'pytest' ? ['-p', 'no:cacheprovider'] : [];
         const ended = await launch(context, 1, [...words, ...options, 'uneven_tests.py']).ended;
         assert.deepEqual(ended.statuses, [1]);
-        assert.doesNotMatch(ended.stderr, /rank 0 .* after this failure/);
+        assert.doesNotMatch(ended.stderr, /rank 0 .* after this test failure/);
         const reports = ended.stderr.split('flockstep: ');
         for (const [index, when] of [
           'in an earlier test',

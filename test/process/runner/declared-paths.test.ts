@@ -194,7 +194,7 @@ test('--clean removes neither the input nor the output of another item', async (
     ['c', 'out/c/x'],
     ['out/c/x', 'c'],
   ])
-    assert.match(await run(2, ...values), /path of c is or contains an input of out\/c\/x/);
+    assert.match(await run(2, ...values), /input of item out\/c\/x, .* path of item c/);
 });
 
 test("a rerun item may take over another item's {#} output path only if that item is also rerun", async (context) => {
@@ -211,7 +211,7 @@ test('a retry that appends to partial output gets a warning, and --clean removes
   const shell = new Shell(context);
   const script = 'echo part >>out/{}; [ "$FLOCKSTEP_ATTEMPT" = 2 ]';
   const { stderr } = await shell.expect(0, 'run --makes out/{}', script, ':::', 'a');
-  assert.match(stderr, /out\/a \(--makes\) is a longer version of the file that existed/);
+  assert.match(stderr, /out\/a \(--makes\) still begins with the content that it had/);
   await shell.expect(0, 'run --makes out/{} --clean', script, ':::', 'b');
   assert.deepEqual(treeOf(shell, 'out'), { a: 'part\npart\n', b: 'part\n' });
   assert.match(
@@ -324,7 +324,7 @@ test("--clean preserves the user's own files and the results of upstream steps @
   const line = 'run --output first --each-line items --makes runs/{}';
   const script = 'mkdir -p runs/{}; echo $$ >runs/{}/OUTPUT';
   const { stderr: advice } = await shell.expect(0, line, script);
-  assert.match(advice, /such as INPUT; if you created that file/);
+  assert.match(advice, /such as INPUT, .* the result\. If you created that file/);
   assert.doesNotMatch(advice, /--clean/);
   const again = `${line} --clean --rerun all --quiet`;
   const { stderr: plan } = await shell.expect(0, `${again} --dry-run`, script);

@@ -39,7 +39,7 @@ test('an input directory is treated as moved only if the original no longer exis
   rmSync(project.at('job1'), { recursive: true });
   const copied = await project.run('--input job2/in');
   assert.deepEqual(outcomeOf(copied), [0]);
-  assert.match(copied.stderr, /job1\/in no longer exists; assuming that it moved to .*job2\/in:/);
+  assert.match(copied.stderr, /job1\/in no longer exists; assuming that it moved to .*job2\/in,/);
   renameSync(project.at('job2/in'), project.at('batch'));
   project.write({ 'batch/b': 'another batch' });
   assert.deepEqual(outcomeOf(await project.run('--input batch')), [0, 'batch/b']);

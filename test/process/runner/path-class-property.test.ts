@@ -21,7 +21,7 @@ test('a run lists the paths that it does not check for changes, and detects edit
   await shell.expect(0, line, ...command);
   const { stderr } = await shell.expect(0, line, ...command);
   assert.match(stderr, /done already/);
-  assert.match(stderr, /not compared: .*inside over/);
+  assert.match(stderr, /not compared: over[^:]*: the directory has more than/);
   assert.doesNotMatch(stderr, /filled/);
   assert.match(stderr, /not compared: idx\/genome\.\*/);
   shell.write('filled/a', 'edited');

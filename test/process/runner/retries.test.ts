@@ -125,7 +125,7 @@ test('status and why explain a pending --retry-delay, and SIGTERM interrupts the
   const why = await call('why');
   assert.match(
     why.stdout.replace(/\s+/g, ' '),
-    /The job is waiting to try 1 item again \(--retry-delay\): a failed \(exit status 3\) and waits .*, of which .* are left/,
+    /The job is waiting to retry 1 item \(--retry-delay\)\. Item a failed \(exit status 3\)\. Its retry delay is .*, with .* left/,
   );
   run.child.kill('SIGTERM');
   assert.equal((await run.ended).status, 75);

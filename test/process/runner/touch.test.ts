@@ -187,7 +187,7 @@ test('--touch fails without modifying the job if it cannot determine the current
   const script = 'echo {} >>ran; until [ -e go ]; do sleep 0.1; done';
   const refusal = async (status: number, line: string): Promise<string> =>
     (await shell.expect(status, line, `${script} # new`, ':::', 'a')).stderr;
-  assert.match(await refusal(2, 'run --touch'), /holds no job.*--makes/);
+  assert.match(await refusal(2, 'run --touch'), /found no job.*--makes/);
   const running = shell.start('run --makes ran --makes go', script, ':::', 'a');
   await shell.untilLines('ran', 1);
   assert.match(await refusal(69, 'run --touch'), /while it is running/);

@@ -79,7 +79,7 @@ test('a request field over 1 MiB is rejected with a suggested alternative', (t) 
     assert.equal(said(request), '');
   assert.equal(
     said({ ...publish, content: `${long}x` }),
-    'publish: content is longer than 1 MiB; pass a file path instead',
+    "publish: the field 'content' is longer than 1 MiB; pass a file path instead",
   );
   golden(t, said({ ...publish, contentBase64: `${base64}xxxx` }));
   golden(t, said({ ...complete, stdout: `${long}x` }));

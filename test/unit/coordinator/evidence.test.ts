@@ -220,7 +220,10 @@ test('v1 proof evidence still verifies, alone or in a series with the current fo
   assert.deepEqual(verifyEvidence(old), []);
   const { phases } = await proved();
   const [finding] = verifyEvidence({ ...old, phases });
-  assert.equal(finding, 'phase 1 is prepare instead of root-anchor-open');
+  assert.equal(
+    finding,
+    "phase 1 of the lock proof is recorded as 'prepare'; expected 'root-anchor-open'",
+  );
   const next = { ...(await proved()), epoch: old.epoch, view: 2, generation: '0' };
   const series = [
     { key: { view: old.view, generation: BigInt(old.generation) }, record: old },

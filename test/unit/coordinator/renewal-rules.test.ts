@@ -105,13 +105,13 @@ test('P-92: a renewal request is accepted only for the next generation of the cu
   ] as const)
     assert.equal(
       validateRenewalRequest(state, nextRequest(asking)),
-      `the renewal request has an unexpected ${other}`,
+      `the request's '${other}' field has an unexpected value`,
     );
   // A request from an earlier view, relabelled with this view's ID.
   const earlier = { ...nextRequest({ ...state, view: OTHER }), view: VIEW };
   assert.equal(
     validateRenewalRequest(state, earlier),
-    'the renewal request has an unexpected token',
+    "the request's 'token' field has an unexpected value",
   );
   const { token: _token, ...rest } = request;
   for (const value of [

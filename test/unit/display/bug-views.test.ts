@@ -38,7 +38,7 @@ const MARKUP = '</pre><script>a&b</script><!-- data -->"\\\u001b[2J\u202e';
 test('the exploration summary lists bugs, crashes and discarded findings', () => {
   assert.deepEqual(campaignLines(GROUPED).slice(2), [
     'found  2 bugs, 51 crashes (3 not reproduced), 1 hang; 1 bug fixed',
-    "       120 findings discarded: duplicate code path, or the bug's input limit was reached",
+    '       120 findings discarded: same code path as an earlier finding, or too many inputs for one bug',
     '       4000 crashes not examined: same coverage as a frequently seen bug',
     'newest SEGV in parse (app.c:12)',
   ]);
@@ -114,7 +114,7 @@ test('bugs found while a notification is being sent are batched into the next on
     sent.map(({ message }) => message.split('\n')[0]),
     [
       `flockstep: new bug ${ID}: SEGV in parse (app.c:12)`,
-      `flockstep: 3 new bugs, most recently ${ID}: SEGV in parse (app.c:12)`,
+      `flockstep: 3 new bugs; the latest is ${ID}: SEGV in parse (app.c:12)`,
     ],
   );
 });

@@ -58,7 +58,7 @@ test('an excluded directory is not traversed', async (t) => {
   put(inputs, TREE);
   const filter = { include: [], exclude: ['old', 'hard', 'nothing'] };
   assert.deepEqual(namesOf(await scan(corpus(undefined, { filter }))), ['a.cnf', 'b.txt']);
-  assert.deepEqual(remarks, ['--exclude "nothing" matches none of 2 files']);
+  assert.deepEqual(remarks, ['--exclude "nothing" matches none of the 2 files']);
 });
 
 test('a pattern without matches is reported, and a job left without inputs does not start', async (t) => {
@@ -67,8 +67,8 @@ test('a pattern without matches is reported, and a job left without inputs does 
   const filter = { include: ['*.cnf', '*.cfn'], exclude: ['nothing'] };
   assert.equal((await scan(corpus(undefined, { filter }))).length, 4);
   assert.deepEqual(remarks, [
-    '--include "*.cfn" matches none of 6 files',
-    '--exclude "nothing" matches none of 6 files',
+    '--include "*.cfn" matches none of the 6 files',
+    '--exclude "nothing" matches none of the 6 files',
   ]);
   const none = corpus(undefined, { filter: { include: ['*.cfn'], exclude: [] } });
   await assert.rejects(scan(none), goldenError(t, 'E_USAGE'));

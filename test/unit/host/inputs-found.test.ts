@@ -269,7 +269,7 @@ test('an input file that is not a list of paths is rejected with a short one-lin
   const long = 'x'.repeat(70_000);
   put(root, { long, late: `in\n${long}\n`, 'in/a': 'a' });
   writeFileSync(join(root, 'binary'), Buffer.from([0x7f, 0x45, 0x4c, 0x46, 0, 0xff, 0, 10, 0x61]));
-  const noList = failsWith('E_USAGE', /^[^\n]{1,300}: this is not a list of paths: [^\n]{1,120}$/);
+  const noList = failsWith('E_USAGE', /^[^\n]{1,300}: not a list of paths \([^\n]{1,120}$/);
   for (const name of ['long', 'binary']) assert.throws(() => corpus(join(root, name)), noList);
   await assert.rejects(scan(corpus(join(root, 'late'))), noList);
   const device = goldenError(t, 'E_USAGE');

@@ -264,7 +264,7 @@ describe('Grid Engine queue listing', () => {
     }
     recorded.answer({ 'qstat *': listOf('') });
     recorded.write('default/common/sge_qstat', '-u * -q all.q\n');
-    await assert.rejects(gridEngine.queue(JOBS), /remove -q from .*sge_qstat/);
+    await assert.rejects(gridEngine.queue(JOBS), /option -q in .*sge_qstat may hide .*remove it/);
   });
 
   it('cancelling ignores batch jobs that no longer exist', async (t) => {

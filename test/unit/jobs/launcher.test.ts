@@ -234,7 +234,7 @@ for (const [name, environment, expected] of CONTRADICTIONS)
     assert.equal(answer.kind, 'refused');
     assert.equal(
       answer.reason('--size'),
-      `${expected}: one launcher's variables come from an enclosing job; unset them, or pass --size`,
+      `${expected}. One launcher's environment variables were inherited from an enclosing job; unset them, or pass --size`,
     );
     assert.equal(answer.run, 'SLURM_JOB_ID' in environment ? environment.SLURM_JOB_ID : null);
   });

@@ -22,7 +22,7 @@ test('the number of workers is limited by CPUs, memory, GPUs and --workers', () 
 test('a notice explains when memory reduces the number of workers', () => {
   assert.equal(
     workersThatFit({ 'memory-per-item': 7 * GIB }, 16, room).notice,
-    'running at most 8 instead of 16 commands at once on this host: each needs 7.0 GiB of memory, but only 60.0 GiB are available here',
+    'running at most 8 instead of 16 commands at once on this host: each command needs 7.0 GiB of memory, but only 60.0 GiB are available here',
   );
   assert.equal(workersThatFit({ 'memory-per-item': GIB }, 16, room).notice, null);
 });

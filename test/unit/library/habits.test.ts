@@ -28,9 +28,9 @@ test('-k means --keep-order', () => {
 
 test('a GNU parallel or xargs option gets migration advice instead of a spelling suggestion', () => {
   const hints = {
-    '--halt now,fail=1': /': --max-failures 1/,
+    '--halt now,fail=1': /': use --max-failures 1/,
     '--pipe': /does not split a stream/,
-    '-0P4': /'-P4': -j N/,
+    '-0P4': /'-P4': use -j N/,
     '--colsep=,': /--table FILE/,
     '--results dir': /--export DIR/,
   };

@@ -55,7 +55,7 @@ def options():
         code = "GRID, DEFAULT, type(own), workers, os.environ['GIVEN'], sys.path[-1], os.getcwd()"
         seen = pool.submit(evaluate, code).result()
     assert seen == (400, DEFAULT, Result, 2, "yes", "/added", "/"), seen
-    with raises(RuntimeError, "only in a call"):
+    with raises(RuntimeError, "only in a task submitted"):
         get_comm_workers()
 
 
