@@ -260,7 +260,8 @@ class Parts:
     def _visit_container(self, value: list[Any] | tuple[Any, ...] | dict[Any, Any]) -> Any:
         if len(self._path) >= VALUE_DEPTH_MAX:
             raise FlockstepError(
-                "E_USAGE", f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX}"
+                "E_USAGE",
+                f"the value contains itself, or is nested deeper than {VALUE_DEPTH_MAX} levels",
             )
         if len(self._path) >= _INLINE_DEPTH_MAX:
             self._is_refused = True
@@ -276,7 +277,8 @@ class Parts:
             text = self._text_of_key(key)
             if text in visited:
                 self._refuse(
-                    f"a dict with two keys that both convert to {text}", "use keys of one type"
+                    f"a dict with two keys that both convert to the string {text!r}",
+                    "use keys of one type",
                 )
             visited[text] = self._visit_at(text, each)
         if not all(isinstance(key, str) for key in value):
@@ -317,7 +319,7 @@ class Parts:
         numpy, dtype = self._numpy, value.dtype
         is_scalar = isinstance(value, numpy.generic)
         if not is_scalar and type(value) is not numpy.ndarray:
-            self._refuse(f"a {type(value).__name__}", "send plain arrays, as from numpy.asarray")
+            self._refuse(f"a {type(value).__name__}", "convert it with numpy.asarray")
         if dtype.name not in ELEMENTS or dtype.names is not None:
             self._refuse(f"of the NumPy type {dtype}", "send numbers or booleans")
         kind = {"class": "scalar"} if is_scalar else {}
@@ -750,7 +752,7 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
         filled = [mark for mark in header["marks"] if "bytes" in mark]
         sizes = [mark["bytes"] for mark in filled]
         if len(line) + sum(sizes) != size or min(sizes, default=0) < 0:
-            raise ValueError("its size does not match its arrays")
+            raise ValueError("its size does not match the sizes in its header")
         root = [header["value"]]
         for mark in filled:
             holder, key = _place_of(root, mark)
@@ -762,7 +764,8 @@ def _read_value(source: _Source, size: int, check_digest: Callable[[], None]) ->
             _restore(root, mark)
         return root[0]
     except (ValueError, LookupError, TypeError, AttributeError) as error:
-        raise FlockstepError("E_RECORD", f"a value is damaged: {error}") from None
+        text = f"a received or stored value is damaged: {error}"
+        raise FlockstepError("E_RECORD", text) from None
 
 
 class _ChunkStream(io.RawIOBase):
@@ -852,7 +855,7 @@ def _read_numbers(source: _Source, mark: Json) -> Any:
     dtype, shape, kind = mark["dtype"], mark["shape"], mark.get("class", "")
     size, typecode = ELEMENTS[dtype]
     if math.prod(shape) * size != mark["bytes"]:
-        raise ValueError("an array does not fit its shape")
+        raise ValueError("an array's size does not match its shape")
     if kind.startswith("array"):
         own = kind[len("array"):]
         return _read_array(source, own if element_type_of(own) == dtype else typecode, shape[0])
@@ -1016,7 +1019,7 @@ def value_of(inline: object, packed: Json | None) -> Any:
         with FileCall("read", packed["path"], packed["bytes"]), open(packed["path"], "rb") as file:
             return unpack(file, packed["bytes"], packed)
     except OSError as error:
-        text = f"cannot read the value {packed['path']}: {error.strerror}"
+        text = f"cannot read the value stored in {packed['path']}: {error.strerror}"
         raise FlockstepError("E_RECORD", text) from error
 
 
@@ -1453,19 +1456,19 @@ class Collectives:
 
 def _valid_deadline(deadline: float | None) -> float | None:
     if deadline is not None and not 0 <= deadline <= _DEADLINE_SECONDS_MAX:
-        raise FlockstepError("E_USAGE", f"the deadline {deadline} must be between 0 s and 24 days")
+        raise FlockstepError("E_USAGE", f"`deadline` must be from 0 s to 24 days, not {deadline}")
     return deadline
 
 
 def _valid_kind(kind: str) -> str:
     if not _KIND.fullmatch(kind):
-        raise FlockstepError("E_USAGE", f"the kind {kind!r} must be a short lowercase word")
+        raise FlockstepError("E_USAGE", f"`kind` must be a short lowercase word, not {kind!r}")
     return kind
 
 
 def _valid_root(root: int) -> int:
     if not 0 <= operator.index(root) <= RANK_MAX:
-        raise FlockstepError("E_USAGE", f"the root {root} is not a valid rank")
+        raise FlockstepError("E_USAGE", f"`root` must be a valid rank, not {root}")
     return int(root)
 
 
@@ -2789,8 +2792,8 @@ def decode_state(value: Any) -> Any:
     except Exception as error:
         raise FlockstepError(
             "E_USAGE",
-            f"the state cannot be loaded ({type(error).__name__}: {error}); the stored state is "
-            "kept: make its classes importable again, or pass a different `version` to restart "
+            f"the state cannot be loaded ({type(error).__name__}: {error}). It is still stored; "
+            "make its classes importable again, or pass a different `version` to restart "
             "from scratch",
         ) from error
 
