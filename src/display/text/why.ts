@@ -285,7 +285,7 @@ const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   }),
   'earlier-run': ({ arrived }) => ({
     text:
-      `${plural(arrived, 'new master')} ${arrived === 1 ? 'is' : 'are'} waiting to confirm ` +
+      `The new run (${plural(arrived, 'master')}) is waiting to confirm ` +
       "that the previous run's masters have exited.",
     remedy: 'Wait until --member-ttl has elapsed.',
   }),

@@ -57,7 +57,7 @@ test('a named placeholder without --header and a pipeline without a shell are re
   const cwd = temporaryDirectory(t);
   writeFileSync(join(cwd, 'grid.csv'), 'n,k\n10,a\n');
   const refused: [words: string[], said: RegExp][] = [
-    ['--table grid.csv -- echo {n} {seed} ::: seed 1'.split(' '), /\{seed\}: pass "--header :"/],
+    ['--table grid.csv -- echo {n} {seed} ::: seed 1'.split(' '), /\{seed\}.*pass "--header :"/],
     [['--', 'ls {} | wc', ':::', 'a'], /write `bash -o pipefail -c` before it/],
   ];
   for (const [words, said] of refused) {

@@ -28,14 +28,14 @@ test("results caches a large job's listing and reuses it until the job changes",
   const rows = names.map((name) => `${name}\tresult of ${name}\n`).join('');
   assert.equal(await ask('results out --columns input,last'), rows);
   assert.equal(await ask('results out --columns input,last'), rows);
-  assert.match(await ask(`inspect ${listing}`), /cached `results` rows/);
+  assert.match(await ask(`inspect ${listing}`), /results cache: the rows/);
   const derived = join(dirname(listing), 'summaries/0');
   const files = ['.jsonl', '.checkpoint'].map((end) =>
     join(derived, readdirSync(derived).find((name) => name.endsWith(end)) ?? end),
   );
   assert.match(
     await ask(`inspect ${files.join(' ')}`),
-    /changed items of shard 0.*the items of shard 0/s,
+    /changed items in shard 0.*all items in shard 0/s,
   );
   await ask(`cancel out ${STORED_ROWS_MIN + 1}`);
   assert.equal(await ask('results out --failed --columns input'), `${STORED_ROWS_MIN + 1}\n`);

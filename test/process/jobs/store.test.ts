@@ -155,7 +155,7 @@ test('a committed but unpublished result can be exported, and verify and gc sugg
   const verified = await expect(1, 'verify o --contents');
   assert.match(verified.stdout, /json: empty; .* the next run/);
   assert.doesNotMatch(verified.stderr, /--rerun/);
-  assert.match((await expect(0, 'gc o --yes')).stdout, /unfinished attempts .* resuming the job/);
+  assert.match((await expect(0, 'gc o --yes')).stdout, /unfinished attempts .* resume the job/);
   await expect(0, 'run --output o SCRIPT ::: ann', 'echo {} >{out}/f');
   await expect(0, 'verify o --contents');
   assert.doesNotMatch((await expect(0, 'gc o --yes')).stdout, /unfinished attempts/);
@@ -324,7 +324,7 @@ test('raising --max-output marks only truncated results as lost, even in an inde
   assert.equal(sh('cat ran'), '');
   assert.match(
     (await run('--max-output 1M')).stderr,
-    /1 result is lost: 9999 \(its output was truncated/,
+    /1 result is lost: 9999 \(its output was cut/,
   );
   await run('--max-output 1M --rerun changed');
   assert.equal(sh('cat ran'), '9999');

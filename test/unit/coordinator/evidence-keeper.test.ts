@@ -114,7 +114,7 @@ test('the audit reports damaged, forged and missing evidence records', async (t)
   disk.create(`${FOLDER}/notes.txt`, Buffer.from('x'));
   const texts = auditEvidence(directory, EPOCH).findings.map(({ path, text }) => `${path} ${text}`);
   assert.deepEqual(
-    texts.map((text) => /(1\.\d)\.json/.exec(text)?.[1]),
+    texts.map((text) => /.*(1\.\d)\.json/.exec(text)?.[1]),
     ['1.1', '1.2', '1.3', '1.3', '1.5'],
   );
   golden(t, texts.join('\n'));

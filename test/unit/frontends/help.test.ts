@@ -88,7 +88,7 @@ test('each option appears under exactly one help subject', () => {
 
 test('help lists the options that cannot be set through environment variables', () => {
   assert.match(helpOf('run --help --all'), /Each option except [^(]*--export/);
-  assert.match(helpOf('results --help --all'), /Each option is also read/);
+  assert.match(helpOf('results --help --all'), /Each option can also be set/);
 });
 
 const REPORT: Report = {

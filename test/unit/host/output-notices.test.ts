@@ -28,7 +28,7 @@ test('files matching a path prefix in the command count as output if they are ne
   await line.run(['a']);
   assert.match(await noticesOf(line), /^not compared: reads\/a\.\*: [^\n]*$/);
   put('.', { 'out/a.bam': 'edited' });
-  assert.match(await noticesOf(line), /last command ran: out\/a\.bam:/);
+  assert.match(await noticesOf(line), /last command ran: out\/a\.bam\. /);
 });
 
 test('a warning is issued if several items overwrite the same file', () => {

@@ -122,7 +122,7 @@ test('a snapshot that differs from the log only in a reserved field is detected'
     const entry = other.items.get(item);
     assert.ok(entry !== undefined);
     other.items.set(item, { ...entry, [key]: value });
-    assert.match(difference(state, other) ?? '', new RegExp(`has ${key} `));
+    assert.match(difference(state, other) ?? '', new RegExp(`field '${key}' `));
   }
 });
 

@@ -232,7 +232,7 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
     if (one[key] !== other[key])
       return `its field '${key}' is ${other[key]}, but the ledger has ${one[key]}`;
   if ([...one.members].toSorted().join() !== [...other.members].toSorted().join())
-    return 'its member list differs from that of the ledger';
+    return 'its members differ from those in the ledger';
   for (const [item, state] of one.items) {
     const found = other.items.get(item);
     if (found === undefined) return `item ${item} is missing from this snapshot`;

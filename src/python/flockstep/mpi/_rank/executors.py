@@ -168,7 +168,7 @@ class MPICommExecutor:
 
     def __enter__(self) -> MPIPoolExecutor | None:
         if self._executor is not None:
-            raise RuntimeError("the executor is already in use")
+            raise RuntimeError("this MPICommExecutor is already in use by another `with` block")
         if self._comm.size > 1:
             refuse_during_import()
         if not shared_pool:
