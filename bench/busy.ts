@@ -28,7 +28,10 @@ const RUN_MS_MAX = 600_000;
 
 interface Scenario {
   readonly items: number;
-  /** The last host is stopped this long after the first command. */
+  /**
+   * The last host's master receives SIGSTOP this long after the first command starts. Null if no
+   * host is stopped.
+   */
   readonly silentAfterMs: number | null;
   readonly options: readonly string[];
 }

@@ -115,7 +115,10 @@ const timesOf = (members: readonly MemberFigures[]): Times => {
   return { ...root, callMs: caller.callMs, messageMs: caller.messageMs };
 };
 
-/** For each run, `runs` holds the figures of either root or the other members. */
+/**
+ * Averages the members' resource usage within each run, and returns the median over the runs. Each
+ * entry of `runs` holds the figures either of root alone or of all the other members.
+ */
 const costOf = (runs: readonly (readonly MemberFigures[])[]): MemberCost => {
   const costs = runs.map((members) => members.map(({ cost }) => cost));
   const means = costs.map((ofRun) => combined(mean, ofRun));

@@ -38,7 +38,7 @@ export const LARGE_JOB_LINE: readonly string[] = [
 ];
 
 const ADDED_AT_ONCE = 4096;
-/** About what one master commits in half a second of quick items. */
+/** Roughly the number of quick items that one master commits in half a second. */
 const ENDED_AT_ONCE = 256;
 const LINES_PER_TABLE = 1024 * ENDED_AT_ONCE;
 

@@ -21,7 +21,7 @@ interface Cost {
 }
 
 export interface LargePart {
-  /** Each job has the same list of costs. */
+  /** Every job's `costs` lists the same commands, in the same order. */
   readonly jobs: readonly { readonly items: number; readonly costs: readonly Cost[] }[];
   readonly skipped: readonly string[];
 }

@@ -1,6 +1,6 @@
 /**
- * Counts each member's requests on real NFS, with a server and two clients that each run their own
- * kernel.
+ * Counts the file server requests that each member of a group makes on real NFS. The server and the
+ * two clients each run their own kernel.
  */
 import assert from 'node:assert/strict';
 import { reasonToSkip } from '../test/rig/catalogue.ts';

@@ -403,7 +403,10 @@ export const withBlocks = (page: string, blocks: Record<string, string>): string
     return `${start}\n\n${blocks[name]}\n\n${end}`;
   });
 
-/** The README compares the tools that run two commands at once. */
+/**
+ * The rows that the README shows: the configurations that run two commands at once. Each entry has
+ * the row's name in the results, and its label in the README.
+ */
 const IN_README = [
   ['flockstep, 1 × 2', 'flockstep'],
   ['`parallel -j2`', 'GNU parallel'],

@@ -43,7 +43,10 @@ const GROUPS: readonly Readonly<Record<string, string>>[] = [
   },
 ];
 
-/** Creates the inputs, and a tree with the same files as an export. */
+/**
+ * Creates the inputs in `in`. Also creates `tree`, which holds the files that `results --export`
+ * would write, for `cp -r` to copy.
+ */
 const writeFiles = (root: string, items: number): void => {
   mkdirSync(join(root, 'in'));
   for (let item = 1; item <= items; item++) {

@@ -186,7 +186,8 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     for (const [text, lines, isCut] of [
       ['a\n \nb\nhal\0\0\0\0f\nc\n\0\0', ['a', 'b', 'hal'], true],
       ['a\n \nb\n\0\0\0\nc\n\0\0', ['a', 'b'], false],
-      // The marker line (a single space) of this group of lines is itself missing.
+      // Lines that share a sync form a group, and a line with a single space separates groups. Here
+      // the crash has turned that separator itself into zeros.
       ['a\n\0\0b\nc\n\0\0', ['a'], false],
       ['a\n ', ['a'], false],
       ['\0\0\0\0\0\0', [], false],

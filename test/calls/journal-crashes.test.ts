@@ -20,8 +20,8 @@ interface Reported {
 }
 
 /**
- * Runs one writer process, which passes `stop.point` `stop.count` times and crashes when it next
- * gets there. Returns whether it crashed.
+ * Runs one writer process. It gets past the crash point `stop.point` the first `stop.count` times,
+ * and crashes the next time it reaches that point. Returns whether it crashed.
  */
 const live = async (
   world: SimulatedWorld,

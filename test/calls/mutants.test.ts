@@ -43,7 +43,10 @@ import { replierRows } from './rows/index.ts';
 
 type Wrapped = Partial<Functions>;
 
-/** A successfully parsed call that is about to be passed to `admit`. */
+/**
+ * A successfully parsed call that is about to be passed to `admit`, the replier's function that
+ * decides what to do with each incoming call.
+ */
 interface Arriving {
   readonly state: ReplierState;
   readonly rules: ReplierRules;

@@ -164,7 +164,8 @@ test('compaction bounds the outbox size and preserves the state needed for a res
   const next = world.call(work('next'));
   await world.settle();
   assert.deepEqual(did(next.outcome), ['next']);
-  // The call is preceded by a header-only request, which checks that the session still exists.
+  // The call is preceded by a request that has only a header (its session, slot and sequence
+  // number) and runs no procedure. That request checks that the session still exists.
   assert.deepEqual(placesOf(world).slice(-2), ['0.61', '0.62']);
   await world.close();
 });

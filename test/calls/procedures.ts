@@ -1,6 +1,12 @@
 /**
  * The remote procedures that the conformance tests (slot-conformance.md) call in every test
- * environment. A mark is the unique ID of one step of a call.
+ * environment. A call consists of steps, each of which runs one procedure and has a unique ID
+ * called its mark.
+ *
+ * A procedure's effect class says how its side effect is handled: a `journal` effect is committed
+ * together with the reply, a `marked` effect is an external change tagged with a mark so that it is
+ * applied only once, and an `outside` effect is an external change that can be neither detected nor
+ * safely repeated.
  */
 import type {
   Mark,
@@ -174,8 +180,8 @@ export const testProcedures = (hooks: ProcedureHooks): readonly Procedure[] => [
 ];
 
 /**
- * Counts the effects that calls with this work digest have had on the state of the `journal`
- * procedures.
+ * Counts the effects that calls with this work digest (a hash of what a call asks for) have had on
+ * the state of the `journal` procedures.
  */
 export const journalEffects = (
   states: ReadonlyMap<string, unknown>,

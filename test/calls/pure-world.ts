@@ -123,7 +123,8 @@ export class PureWorld implements RowWorld {
     this.#noise = 0;
     const { state, changes } = restarted(table, this.#rules, this.#nowMs);
     if (changes.length > 0) this.#commits.push(changes);
-    // Imitate recovery, which applies each pending `marked` effect that is still missing.
+    // Imitate recovery, which applies each `marked` effect (an external change tagged with a unique
+    // ID, its mark) that was committed but is still missing.
     for (const { mark } of table.pending.values()) this.#marks.add(mark);
     for (const mark of table.pending.keys())
       this.#commits.push(this.#functions.recordApplied(state, mark));

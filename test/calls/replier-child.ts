@@ -33,9 +33,15 @@ export interface ReplierPlan {
   readonly startMs: number;
   readonly growMs: number;
   readonly options: Required<Omit<WorldOptions, 'key'>> & { readonly keyHex: string | null };
-  /** The file that logs `outside` effects, one per line. */
+  /**
+   * The file that logs `outside` effects (external changes that cannot be safely repeated), one per
+   * line.
+   */
   readonly acts: string;
-  /** The directory that records `marked` effects, one per file. */
+  /**
+   * The directory that records `marked` effects (external changes tagged with a unique ID), one per
+   * file.
+   */
   readonly marks: string;
   /**
    * The index of the crash point during startup at which the process sends itself SIGKILL, or null.
@@ -57,7 +63,7 @@ export interface Look {
     readonly noise: number;
     readonly conflicts: number;
   };
-  /** The total number of `journal` effects. */
+  /** The total number of `journal` effects (changes to the state that the journal stores). */
   readonly effects: number;
 }
 

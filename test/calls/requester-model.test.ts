@@ -265,7 +265,7 @@ const property = (level: 'pure' | 'memory', withRestarts: boolean) =>
     (actions) => runActions(level, actions, { outbox: withRestarts }),
   );
 
-// The first property has passed 60 000 runs. The suite uses far fewer.
+// The first of these tests has passed with `numRuns` set to 60 000. The suite uses far fewer runs.
 test('RPC client invariants hold under random interleavings (pure)', () =>
   fc.assert(property('pure', false), { numRuns: isLong ? 2_000 : 800 }));
 test('RPC client invariants hold under random interleavings with restarts (pure)', () =>

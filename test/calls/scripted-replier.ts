@@ -22,7 +22,7 @@ export type Injection =
    * Sets the status of the first step of a request outside any session, such as `create-session`.
    */
   | { readonly kind: 'opening'; readonly status: number }
-  /** Step `index` (header not counted) answers DELAY. */
+  /** The call's step number `index`, not counting the header, gets the status DELAY. */
   | { readonly kind: 'step-delay'; readonly index: number }
   /** The call is dropped without being executed. */
   | { readonly kind: 'lose-call' }

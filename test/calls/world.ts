@@ -180,8 +180,8 @@ export interface RowWorld {
   slot(session: string, slot: number): Promise<SlotLook | null>;
   client(clientId: string): Promise<ClientLook | null>;
   /**
-   * Counts the effects, of any class, of calls with this work digest. An empty digest counts those
-   * of all calls.
+   * Counts the side effects, of any kind, of calls with this work digest (a hash of what a call
+   * asks for). An empty digest counts the effects of all calls.
    */
   effects(workDigest: string): Promise<number>;
   totals(): Promise<Totals>;

@@ -3,9 +3,12 @@
  * reports failure, as when a retransmitted request finds the result of the original.
  *
  * Whichever system call is affected, no procedure may run twice, no slot may stay occupied, and
- * every remote call must be answered. By default, three sessions each fail every third system call
- * of each kind, so that together they cover all. With FLOCKSTEP_TEST_LONG=1, each combination of
- * system call and errno gets its own session.
+ * every remote call must be answered.
+ *
+ * A session is one complete run of a caller and a callee. By default there are three sessions, each
+ * of which fails a different third of the system calls of each kind, so that together they cover
+ * them all. With FLOCKSTEP_TEST_LONG=1, each combination of system call and errno gets its own
+ * session.
  */
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
@@ -39,9 +42,10 @@ const ERRNOS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /**
- * Each entry has a process role, the path of its files, and the minimum number of system calls of
- * each kind. Every remote call and answer is linked once. The number of other links, and which
- * process creates the directories, depend on timing.
+ * Where to inject faults. Each entry has a process role, the path of its files, and the minimum
+ * number of system calls of each kind that it makes there. Publishing a remote call or an answer
+ * takes exactly one `link`. The number of other links, and which process creates the directories,
+ * depend on timing.
  */
 const PLACES: readonly (readonly [Role, string, Readonly<Record<string, number>>])[] = [
   ['replier', '/shared/', { link: ANSWERS, mkdir: 3, create: 20, unlink: 20, rename: 1 }],

@@ -90,8 +90,9 @@ describe('doctor under faults', { skip: shimMissing }, () => {
       code: 'lock-not-released',
       probe: 'lock_release',
     },
-    // The third flock call of doctor's child checks that it still holds the lock. The fourth call
-    // of the competing lock process comes next.
+    // Doctor's child uses its third flock call to check that it still holds the lock. The competing
+    // lock process then tries to take the lock, in its own fourth call. Denying the former and
+    // granting the latter simulates a lock that was lost.
     {
       rules: [`flock deny - 3 ${LOCK} doctor/child`, `flock grant - 4 ${LOCK} lock-process`],
       status: 65,

@@ -69,7 +69,7 @@ describe(
 
     /** Long timeouts, for proofs that must succeed however busy the machine is. */
     const patient = ['--cluster-timeout', '60', '--member-ttl', '60'];
-    /** A short timeout, for proofs that may fail only when it expires. */
+    /** A short timeout, for proofs whose failure may not show until the timeout expires. */
     const brief = ['--cluster-timeout', '6', '--member-ttl', '60'];
 
     const records = async (

@@ -86,7 +86,8 @@ describe(
     });
 
     it('row 6: every master reports ENOLCK when locks fail mid-run, and a later run resumes the job', async (test) => {
-      // A shard's lock is taken only now and then (P-51). On a busy machine, 60 items can need just 12 calls.
+      // Use many items, because masters take a shard's lock only now and then (P-51). On a busy
+      // machine, even 60 items may cause as few as 12 flock calls.
       const items = 60;
       const fixture = makeFixture(test, items);
       const rulesFile = join(fixture.path, 'rules');

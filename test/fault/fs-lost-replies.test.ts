@@ -60,8 +60,9 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     const answer = drive([create(root)], shim.alone(rulesFile, rules))[0]!;
     assert.ok(!answer.ok && answer.code === 'E_STORE');
     assert.match(answer.message, /publish .*views\/1\.json.*cannot be read back/);
-    // A master waits only briefly for a name that it created itself, because it may be shutting
-    // down. It polls every 100 ms, so a busy machine can only lower the count.
+    // A master waits only briefly for a name that it created itself to become visible, because it
+    // may be shutting down. Measure the wait by counting the master's polls, which are 100 ms
+    // apart: a busy machine can only lower that count.
     const looks = shim.struck(rulesFile).filter((line) => line.startsWith('open')).length;
     assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });

@@ -1,10 +1,11 @@
 /**
- * Makes one file call of each kind hang in each program, during startup, work or exit. The program
- * must exit by itself and name the call, and a second run must finish the job.
+ * Tests each of flockstep's programs (such as `run`, `qualify` and an agent) with a file call that
+ * hangs. Each case makes one kind of call hang during startup, work or exit. The program must exit
+ * by itself and name the call, and a second run must finish the job.
  *
  * Only one call hangs in each process, so heartbeats continue and no peer can notice. The cases run
- * concurrently, because each has to wait for a timeout, even at its shortest setting. Without
- * FLOCKSTEP_TEST_LONG=1, only one case runs for each program.
+ * concurrently, because each has to wait for a timeout that is long even at its shortest setting.
+ * Without FLOCKSTEP_TEST_LONG=1, only one case runs for each program.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

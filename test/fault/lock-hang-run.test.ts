@@ -63,8 +63,8 @@ describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
         cliArgv([
           ...['master', '--size', `${MASTERS}`, '--rank', `${rank}`, '--run-id', 'hang'],
           ...['--dir', directory, '--input', input, '--output', output, '--workers', '1'],
-          // Where reads are slow, there are eight heartbeats per TTL, so this TTL fits several into
-          // the hang.
+          // Where reads are slow, a master writes only eight heartbeats per TTL. This TTL is short
+          // enough that several heartbeats still occur during the hang.
           ...['--member-ttl', '12'],
           ...['--cluster-timeout', `${LOCK_BOUND_MS / 1000}`, '--json', '--'],
           ...['sh', '-c', 'echo $$ >> "$1"; sleep 0.1; cat "$2"', 'sh', witness, '{}'],
@@ -75,8 +75,8 @@ describe('a run whose lock calls start to hang', { skip: shimMissing }, () => {
     const executions = (): number =>
       existsSync(witness) ? readFileSync(witness, 'utf8').split('\n').length - 1 : 0;
     await waitUntil(() => executions() >= 10, 'some items to be started');
-    // The masters' children are their lock processes and worker hosts. The commands record their
-    // own pids.
+    // The masters' children are the helper processes that take locks (lock processes) and that run
+    // commands (worker hosts). The commands record their own pids.
     const family = masters.flatMap(({ pid }) => childrenOf(pid));
     const helpers = family.filter((pid) =>
       readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes('lock-process-child'),

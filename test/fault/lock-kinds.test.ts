@@ -94,8 +94,8 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
     it(`when flock and fcntl are both faulty (${locks}), the run exits with 65 and suggests --lock names`, async (test) =>
       expectEnded(await runJob(test, await mountPair(test, { locks }), ECHO), 65, /--lock names/));
 
-  // flock is covered by the test of a group without items. model/lock-kinds also tests each lock
-  // type when it is broken from the start.
+  // flock is omitted here, because the test of a group without items covers its failure mid-run.
+  // test/model/lock-kinds.test.ts also tests each lock type when it is broken from the start.
   for (const [kind, cause] of [
     ['fcntl', GRANTED_TWICE],
     ['names', NAME_WON_TWICE],

@@ -148,8 +148,9 @@ describe('a paused mount', { skip: bindfsMissing, concurrency: true, timeout: 30
       if (when === 'after') {
         site.release('b');
         await other.ended;
-        // Wait longer than the allowance for clock skew, so that only a comparison of file metadata
-        // can reveal the late write.
+        // The dropped master reruns any item that finished less than 5 s (an allowance for clock
+        // skew) before it reconnected. Wait longer than that, so that only a comparison of file
+        // metadata can reveal the late write.
         await sleep(6_000);
       }
       site.signalServer('a', 'SIGCONT');

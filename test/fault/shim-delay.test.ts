@@ -1,3 +1,6 @@
+/**
+ * Tests the delays injected by the fault shim, an LD_PRELOAD library that intercepts system calls.
+ */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';

@@ -75,8 +75,8 @@ const assertRecovers = async (batch: BatchWorld, world: SimulatedWorld): Promise
     [...batch.jobs.values()].filter(({ state }) => state !== 'running').map(({ id }) => id);
   const waited = new Set(waiting());
   await batch.command({});
-  // A batch job that is requeuing itself just now escapes cancellation, and exits when it next
-  // starts.
+  // Check only the batch jobs that were already waiting before the command. One that is requeuing
+  // itself at this moment escapes cancellation, and exits when it next starts.
   const uncancelled = waiting().filter((id) => waited.has(id));
   assert.deepEqual(uncancelled, []);
   await world.sleep(SETTLE_MS);
@@ -105,8 +105,9 @@ test('brief scheduler errors never leave more batch jobs queued than requested, 
     batch.weather = BRIEF;
     batch.check = () => {
       const { voidTickets } = batch;
-      // Exclude revoked batch jobs whose cancellation was attempted: if it fails and the next
-      // listing is empty, no command can see them.
+      // Exclude revoked batch jobs whose cancellation was attempted. If the cancellation fails and
+      // the batch system's next listing is wrongly empty, no command can tell that they still
+      // exist.
       const staying = [...batch.jobs.values()].filter(
         ({ id, state, ticket }) =>
           !voidTickets.has(ticket) || (state === 'waiting' && !batch.cancelled.has(id)),

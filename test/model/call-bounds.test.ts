@@ -208,8 +208,8 @@ class Cluster {
         0,
       );
       assert.ok(records <= Math.min(REPLIER_SETTINGS.slotBudget, table.sessions.size * SLOTS));
-      // A slot record is under a kilobyte here, and a group commit writes at most one line per
-      // slot.
+      // A slot record is under a kilobyte here, and a group commit (a batch of journal lines that
+      // share one sync) writes at most one line per slot.
       const group = 2_048 * records + 65_536;
       const bound = compactionBound(1_024 * records + 65_536) + group;
       assert.ok(journal.bytes <= bound, `${journal.bytes} bytes of journal`);

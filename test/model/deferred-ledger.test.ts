@@ -1,7 +1,8 @@
 /**
- * Tests that a group creates its ledger only when it gets its first item (P-320, P-321). The sweeps
- * inject a fault before each file change that a member makes while opening the ledger. Without
- * FLOCKSTEP_TEST_LONG=1, they try only a sample of those changes.
+ * Tests that a group creates its ledger only when it gets its first item (P-320, P-321). Some tests
+ * repeat their scenario for each file change that a member (the victim) makes while opening the
+ * ledger, and inject a fault just before that change. Without FLOCKSTEP_TEST_LONG=1, they try only
+ * a sample of those changes.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -34,8 +34,8 @@ const EXPLORE: ExploreOptions = {
 };
 
 /**
- * Creates a fake measured file. Its path equals its content, and its leading number is its only
- * coverage feature.
+ * Creates a fake file whose coverage has been measured. Its path equals its content, and the number
+ * at the start of that content is the only edge that it reaches.
  */
 const fileOf = (text: string, index: number): MeasuredFile => ({
   name: text,
@@ -124,8 +124,8 @@ test('file operations per execution do not depend on discarded children and grow
     t.diagnostic([...kinds].map(([kind, count]) => `${kind} ${count.toFixed(1)}`).join(', '));
   assert.ok(totalOf(discarding) <= 1.15 * totalOf(two), 'discarded children cost calls');
   assert.ok(totalOf(eight) <= 1.5 * totalOf(two), 'the calls grow by more than half');
-  // Each execution writes one coverage log entry, and these entries account for all reads in the
-  // `other` category.
+  // Each execution writes one entry to the coverage log, the shared record of kept inputs. These
+  // entries account for all reads in the `other` category.
   const entryReads = eight.get('other readFresh') ?? 0;
   assert.ok(entryReads > 6 && entryReads < 12, 'each master must read an entry once');
   // If each of the six additional masters needed one more read, the difference would be 6.

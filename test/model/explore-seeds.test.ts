@@ -41,7 +41,10 @@ const fileOf = (name: string, isInput = false): MeasuredFile => ({
 });
 
 class Campaign {
-  /** The number of seeds that the coverage log exports to fuzzers. */
+  /**
+   * The number of seeds that the coverage log (the shared record of kept inputs) exports to
+   * fuzzers.
+   */
   exported = 0;
   readonly executed: { name: string; atMs: number; crashes: number }[] = [];
   /** The seeds of all completed measurement batches. */

@@ -39,8 +39,8 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 interface Plan {
   readonly options: Partial<MasterOptions>;
   /**
-   * Intercepts the creation of each coverage log entry that keeps files. `link` performs the real
-   * creation.
+   * Intercepts the creation of each entry that adds files to the coverage log, the shared record of
+   * kept inputs. `link` performs the real creation.
    */
   readonly onEntry?: (link: () => Promise<void>, self: Started) => Promise<void>;
   /** The program that cannot start on this master's host. */

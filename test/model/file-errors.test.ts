@@ -129,8 +129,9 @@ const assertPublished = (texts: readonly string[], about: string): void => {
 };
 
 /**
- * Pairs of indexes into `ERRNOS`. Without FLOCKSTEP_TEST_LONG=1, each kind of file gets one pair,
- * in rotation. Each pair covers both clients and both values of `effect`.
+ * Pairs of indexes into `ERRNOS`. Without FLOCKSTEP_TEST_LONG=1, each kind of file is tested with
+ * only one pair, chosen in rotation. The index also determines the client and the `effect` in the
+ * loop below, and each pair covers both values of each.
  */
 const PAIRS_OF_TURNS = [
   [0, 3],

@@ -228,7 +228,8 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
   );
   assert.deepEqual(rows, sorted);
   assert.deepEqual(countsOf((await job.ledger()).states), countsOf(history.states));
-  // Ignore `fields`, which is empty in the samples of a stored listing where it is absent from the
+  // A listing's samples are the few rows that determine a table's columns. Ignore their `fields`
+  // property: a stored listing sets it to an empty array in its samples, but omits it from its
   // rows.
   const samples = listing.samples().map(({ fields: _, ...row }) => row);
   assert.deepEqual(samples, samplesOf(listing.latest()));

@@ -391,7 +391,8 @@ const storm = async (world: SimulatedWorld, retires: boolean): Promise<StartedGc
   }
   const ends = await Promise.all(collections.map(endOf));
   // Status 66 occurs if a master writes to a staging directory that is being removed. The error
-  // codes are allowed only if the job may be retired, because nothing else removes a ledger.
+  // codes result from a removed ledger, so they are allowed only with `gc --retire`, which removes
+  // the job. Nothing else removes a ledger.
   const allowed = [
     0,
     66,

@@ -108,6 +108,7 @@ for (const early of [0, 1])
 
     const enteredMs = cluster.now;
     await Promise.all([waiting, last.barrier()]);
-    // Root sees the last member within a heartbeat, and the other sees root's answer within another.
+    // Root notices the late member's arrival within one heartbeat, and the other member sees root's
+    // answer within one more.
     assert.ok(cluster.now - enteredMs < 2 * HEARTBEAT_MS + 50, `${cluster.now - enteredMs} ms`);
   });

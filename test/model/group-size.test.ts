@@ -72,7 +72,8 @@ for (const size of [4, 64])
     t.diagnostic(JSON.stringify({ idle, barrier: meanOf(barriers), rings, idleAgain }));
     assert.ok(idle <= 15, `${idle} calls in an idle second`);
     assert.ok(meanOf(barriers) <= 12, `${meanOf(barriers)} calls for a barrier`);
-    // Root reads all members in each step, and the others poll root and two neighbours meanwhile.
+    // In each step of the ring, every member exchanges messages with its neighbours. Meanwhile,
+    // root reads the state files of all members, and the others poll root and their two neighbours.
     assert.ok(rings <= 45, `${rings} calls for a step of a ring`);
     assert.ok(idleAgain <= 15, `${idleAgain} calls in an idle second after the ring`);
     // Continuing to poll a former neighbour would cost four reads per second.

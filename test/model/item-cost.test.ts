@@ -3,8 +3,8 @@
  * with the number of masters: a master reads only the shards assigned to it while they have items,
  * and only a few of its peers' state files per heartbeat.
  *
- * With feedback, a master also reads the shards to which it adds new items. That cost does grow, so
- * the test only bounds it.
+ * With feedback, in which a command's output files become new items, a master also reads the shards
+ * to which it adds those items. That cost does grow, so the test only bounds it.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -192,7 +192,7 @@ class Course {
     try {
       const before = this.granted.size;
       await this.work(sleeper, 3);
-      // It gets here without E_EVICTED only if it saw no items to claim.
+      // The evicted master gets here without E_EVICTED only if it saw no items to claim.
       assert.equal(this.granted.size, before, 'who was left out is granted nothing');
     } catch (error) {
       assert.ok(isFlockstepError(error), String(error));

@@ -1,6 +1,7 @@
 /**
  * Simulates many short items with one long item among them. Checks the total duration, that a
- * started item never moves to another master [P-135], and that [P-53] still holds.
+ * started item never moves to another master [P-135], and that an item's token grows with each
+ * grant [P-53].
  *
  * When items are short, a master claims leases before its workers are free. If it then hits a long
  * item, it must release those leases.

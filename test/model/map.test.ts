@@ -1,3 +1,7 @@
+/**
+ * Tests `map`, which distributes the calls of a function among the members of a group, in a
+ * simulated cluster.
+ */
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import {

@@ -1,3 +1,7 @@
+/**
+ * Tests complete simulated masters on a job with feedback, in which a command's output files become
+ * new items.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { simulate } from '../../src/testing/sim/index.ts';

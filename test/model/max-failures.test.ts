@@ -61,8 +61,9 @@ const run = ({ inputs = 100, durationMs = 200, fails = () => true, size = 1, ...
   });
 
 /**
- * Uses one shard so that retries run last. Simulated inputs have no position in a list, so a retry
- * is usually last only within its shard.
+ * Uses one shard, so that retries run after all new items. Simulated inputs have no position in an
+ * input list by which to order them across shards, so with several shards a retry usually runs last
+ * only within its own.
  */
 const RETRIES_LAST = { shards: 1 };
 

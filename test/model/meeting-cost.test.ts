@@ -101,7 +101,8 @@ for (const hasRanks of [true, false]) {
       await world.sleep(3_000);
       const cost = await costOf(() => world.sleep(16 * HEARTBEAT_MS));
       t.diagnostic(JSON.stringify(cost));
-      // Each poll lists two directories, and reads the gatherer's state in both write modes.
+      // Each poll lists two directories, and looks for the gatherer's state in both forms that it
+      // may take: a file rewritten in place, and a new file for each update.
       assert.ok(cost.reads < 16 * 8 && cost.parses < 16 * 2 && cost.writes < 4);
       assert.ok((await timeUntil(world, [...early, start(15)])) < 2 * HEARTBEAT_MS);
     }));

@@ -1,7 +1,7 @@
 /**
- * Checks that each condition of the lock proof is necessary (P-41, P-47 and P-39). Each has a
- * scenario whose outcome depends on it, and a mutant that disables it by wrapping the proof's I/O.
- * The mutant must change the outcome.
+ * Checks that each condition of the lock proof is necessary (P-41, P-47 and P-39). Each condition
+ * has a scenario whose outcome depends on it, and a mutant (deliberate bug) that disables the
+ * condition by wrapping the proof's I/O. The mutant must change the outcome.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -96,8 +96,8 @@ const CASES: readonly Case[] = [
     }),
   },
   {
-    // These caches expire during the lock attempts, so a nonce written too early would not reveal
-    // them.
+    // The nonce is the random value that a holder writes for the next holder to read. These stale
+    // caches expire during the lock attempts, so a nonce written too early would not reveal them.
     condition: 'the nonce is written just before the release',
     masters: all({ staleReopen: 1_500, staleListing: 1_500, lockTakesMs: 1_000 }),
     error: /data was not current/,

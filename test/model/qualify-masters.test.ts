@@ -91,8 +91,8 @@ test('qualify on two clients succeeds on every master and records each proof onc
       assert.equal(summary.facts.size, 3);
       assert.equal(summary.facts.get(1)?.host, 'host-1');
       assert.equal(summary.visibility?.verdict, 'seen');
-      // Three kinds of measurement, in both directions between the two masters that represent their
-      // clients.
+      // One master measures on behalf of each of the two clients. They take three kinds of
+      // measurement in each direction.
       assert.equal(summary.visibility?.measurements.length, 6);
     }
     for (const { events } of masters) {

@@ -120,8 +120,9 @@ const base: SendAction = {
 
 /** Regression cases found by earlier random runs. */
 const EXAMPLES: ['reanimate' | 'dead', Action[]][] = [
-  // The caller acknowledges a lower slot limit while a call on a higher slot is still running. The
-  // record that this call has started an `outside` effect must survive.
+  // The caller acknowledges a lower slot limit while a call on a higher slot is still running. That
+  // call has started an `outside` effect (an external change that cannot be safely repeated), and
+  // the record of this must survive.
   [
     'reanimate',
     [

@@ -259,8 +259,8 @@ const play = async (scheduler: fc.Scheduler, scene: Scene, script: Script): Prom
 };
 
 /**
- * Generates the steps of a call. `count` is sorted last, because an asynchronous step after it
- * would be refused.
+ * Generates the steps of a call. `count` is sorted last, because it changes the state in the
+ * journal, and the replier refuses any asynchronous step that follows such a step.
  */
 const works = fc
   .subarray([...NAMES], { minLength: 1, maxLength: 3 })

@@ -150,7 +150,8 @@ test('the job finishes although its only master dies repeatedly', () =>
     assert.deepEqual([summary?.done, summary?.failed], [6, 2]);
     for (const { reason } of summary?.failedItems ?? [])
       assert.equal(reason, 'its master died 3 times');
-    // Each deadly item may also have been leased to a master that the other one killed.
+    // Each of the two deadly items kills three masters. Each may also have been leased to a master
+    // that the other deadly item killed.
     assert.ok(stage.masters.length <= 2 + 3 + 3 + 1, `${stage.masters.length} masters`);
   }));
 

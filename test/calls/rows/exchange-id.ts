@@ -1,6 +1,10 @@
 /**
  * Conformance tests (../slot-conformance.md) for EXCHANGE_ID, the request with which a caller
  * obtains its client ID.
+ *
+ * The caller identifies itself by an owner name, and is authenticated as a principal (a user). Its
+ * client record is unconfirmed until it creates a session. The callee keeps the record for a
+ * limited time, the client's lease.
  */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';

@@ -108,8 +108,8 @@ const notStuck: Row = {
     bodySays(fault, STATUS.SERVERFAULT);
     sameBody(fault, await session.ask(0, 2, broken));
     await session.executes(0, 3);
-    // If an `outside` procedure throws, its effect is unknown. It is never retried, and the session
-    // is lost.
+    // An `outside` procedure makes an external change that cannot be safely repeated. If it throws,
+    // its effect is unknown, so it is never retried and the session is lost.
     const act = [step('slow.act', { gate: 'c' })];
     await world.release('c', 'throw');
     headerSays(await session.ask(1, 1, act), STATUS.BADSESSION);

@@ -171,7 +171,8 @@ const target: RequesterRow = {
       .map(headerOf)
       .filter((each) => each.acknowledgedGeneration === 1 && each.highest <= 1);
     assert.ok(answer.length > 0, 'the peer is told that nothing above is out');
-    // If no call is waiting to carry the acknowledgement, a header-only request carries it.
+    // The caller acknowledges a lower slot limit in the header of its next call. If no call is
+    // waiting, it sends a request that has only a header.
     world.isAnswering = false;
     const alone = world.call(work('alone'));
     await world.settle();

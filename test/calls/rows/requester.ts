@@ -243,8 +243,9 @@ const unknown: RequesterRow = {
     assert.deepEqual(did(guarded.outcome), ['guarded']);
     assert.equal(world.replier.effects.get('plain'), 1, 'not issued again');
     assert.equal(world.replier.effects.get('guarded'), 2, 'issued again, as its caller allowed');
-    // If a guarded call cannot be reissued, its outcome must be unknown, because it may have run in
-    // the lost session.
+    // A guarded call is one that is safe to run twice, so it is normally reissued in a new session.
+    // If that is impossible, its outcome must be unknown, because it may have run in the lost
+    // session.
     world.replier.script = (call) => (workOf(call).length > 0 ? { kind: 'lose-reply' } : null);
     const doubtful = world.call(work('doubtful'), { guarded: true });
     await world.settle();
@@ -300,8 +301,9 @@ const misordered: RequesterRow = {
     await begin(world);
     const refuseWork = (call: Parameters<typeof workOf>[0]): Injection | null =>
       workOf(call).length > 0 ? { kind: 'header', status: STATUS.SEQ_MISORDERED } : null;
-    // If the peer does expect this sequence number, a header-only probe consumes it, which
-    // guarantees that the call never runs.
+    // After SEQ_MISORDERED, the caller sends a probe: a request with the same sequence number and
+    // only a header. If the callee does expect that number, the probe consumes it, which guarantees
+    // that the call never runs.
     world.replier.script = refuseWork;
     const hit = world.call(work('hit'));
     await world.settle();

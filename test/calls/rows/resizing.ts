@@ -1,7 +1,10 @@
 /**
- * Conformance tests (../slot-conformance.md) for growing and shrinking a session's slot table. The
- * callee announces a target for the highest slot, and the caller acknowledges it by its generation
- * number. requester-halves.ts tests the caller's side.
+ * Conformance tests (../slot-conformance.md) for growing and shrinking a session's slot table.
+ * requester-halves.ts tests the caller's side.
+ *
+ * The callee announces a target for the highest slot, and gives each change a generation number. In
+ * each request's header, the caller acknowledges the newest generation that it has seen, and
+ * reports in `highest` the highest slot on which it has a request outstanding.
  */
 import assert from 'node:assert/strict';
 import { STATUS } from '../../../src/coordinator/rpc/rules/status.ts';

@@ -178,7 +178,8 @@ const double: Row = {
     const { peer } = session;
     const received = await session.ask(0, 1, [add(1)]);
     const marked = await session.ask(1, 1, [step('marked.put', { value: 'x' })]);
-    // Leave a call with an `outside` effect in progress.
+    // Leave a call in progress whose effect is `outside`: an external change that cannot be safely
+    // repeated.
     await peer.silence(session.name(2, 1), session.text(2, 1, [step('slow.act', { gate: 'a' })]));
     const lives = [received.reply.life];
     const check = async (): Promise<void> => {

@@ -55,8 +55,8 @@ const creations: Row = {
     sameBody(zero, await peer.create(clientId, 0));
     bodySays(await peer.create(clientId, 1), STATUS.OK);
     assert.equal((await world.totals()).sessions, 3);
-    // If the first valid sequence number is 0, the client's initial placeholder entry has the
-    // number before it, 2^32 - 1.
+    // A new client's record starts with the number just before its first valid `create-session`
+    // sequence number. If the first valid number is 0, the record therefore holds 2^32 - 1.
     const other = await peer.identify('owner-b');
     await world.presetCreation(other.clientId, LAST);
     bodySays(await peer.create(other.clientId, LAST), STATUS.SEQ_MISORDERED);

@@ -1,6 +1,9 @@
 /**
  * Checks rules 1 and 2 of checker.ts: a collective combines the values of the expected members and
  * round, and recovery reports the membership accurately.
+ *
+ * A recovery is a call of `recover()`. `view` is the reason with which an operation fails when the
+ * membership has changed.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { endOf, hasReturned, isGivenUp, type Facts } from './facts.ts';

@@ -109,8 +109,8 @@ const checkArrival = (facts: Facts, receive: Receive, waiting: readonly Send[]):
 };
 
 /**
- * Whether a receive from any sender may fail with `view`. A member finishing normally is not a
- * sufficient cause.
+ * Whether a receive from any sender may fail with the reason `view`, which reports a membership
+ * change. Another member finishing normally is not a sufficient cause.
  */
 const mayHaveNoSender = (facts: Facts, receive: Receive): boolean => {
   const { member, ranks, began, ended } = receive;

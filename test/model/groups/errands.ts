@@ -51,9 +51,11 @@ export class Errands {
     await Promise.all([this.running, ...this.afterChanges]);
     recorder.note(member.id, 'draining');
     for (const from of new Set(recorder.history.views.map((view) => view.member))) {
-      // Only a communicator from before all recoveries gets every message.
+      // Use the first communicator, because one created after a call of `recover()` does not
+      // receive the messages sent before that call.
       const world = this.first;
-      // A receive from a member that is gone must end by itself.
+      // Receive if a message is waiting, or if the sender is gone. In the latter case, the receive
+      // must end by itself instead of blocking.
       const mayReceive = async (): Promise<boolean> =>
         !recorder.membersOf(member).includes(from) ||
         (await world.probe({ from }).catch(() => null)) !== null;

@@ -53,7 +53,9 @@ export interface Collective extends Begun {
    * the others are repeating.
    */
   readonly round: number | null;
-  /** The shares of a scatter, and otherwise one value. */
+  /**
+   * The values that this member contributes: one per recipient for a scatter, otherwise just one.
+   */
   readonly values: readonly Tagged[];
   /**
    * A deliberate mistake. `unfit`: this member's value cannot be sent. `unfit-for-all`: no member's

@@ -38,7 +38,8 @@ export interface OracleSlot {
   digest: string;
   outcome: Outcome;
   /**
-   * The sequence numbers of committed requests whose `marked` effects have not been applied yet.
+   * The sequence numbers of committed requests whose `marked` effects (external changes tagged with
+   * a unique ID) have not been applied yet.
    */
   readonly applying: Set<number>;
   running: { readonly request: OracleRequest; isIntentDurable: boolean } | null;
@@ -64,7 +65,8 @@ export const executionOf = (
   let big = 0;
   for (const [index, name] of procedures.entries()) {
     const effect = EFFECTS[name];
-    // A `journal` step is decided at commit time, so no asynchronous step may follow it.
+    // A `journal` step, which changes the state in the journal, is evaluated at commit time, so no
+    // asynchronous step may follow it.
     if (isDeciding && effect !== 'journal') break;
     isDeciding ||= effect === 'journal';
     if (name === 'refuse') break;

@@ -2,6 +2,11 @@
  * Test procedures of each effect class for slot-commands.test.ts, and the configuration of the
  * callee that runs them. Every effect is counted under its mark (the unique ID of a call's step),
  * so the stored effects also serve as a log of executions.
+ *
+ * A procedure's effect class says how its side effect is handled: a `journal` effect is committed
+ * together with the reply, a `marked` effect is an external change tagged with a mark so that it is
+ * applied only once, and an `outside` effect is an external change that can be neither detected nor
+ * safely repeated.
  */
 import type { ProcedureOutcome } from '../../../src/coordinator/rpc/rules/procedure.ts';
 import type {

@@ -71,7 +71,10 @@ export class ReplierWorld {
   isCut = false;
   /** The table that results from applying all durable commits. */
   durable: CallTable = emptyTable(1);
-  /** The counts of `marked` effects and, in `acts`, of `outside` effects, by mark. */
+  /**
+   * The counts of external effects, by mark. `marked` counts those that are tagged with their mark
+   * so that they apply only once. `acts` counts `outside` effects, which cannot be tagged.
+   */
   readonly marked = new Map<string, number>();
   readonly acts = new Map<string, number>();
   /** The faults still to be injected, in order. */

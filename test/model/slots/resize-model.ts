@@ -22,7 +22,10 @@ export interface ResizeVariant {
   readonly isMonotone: boolean;
   /** Whether a replayed reply also counts as a notice. */
   readonly replaysTell: boolean;
-  /** Whether this side restarts a discarded slot's sequence numbers, instead of continuing them. */
+  /**
+   * Whether the replier (and, in the next field, the requester) restarts a discarded slot's
+   * sequence numbers, instead of continuing them.
+   */
   readonly replierRestarts: boolean;
   readonly requesterRestarts: boolean;
   /** The maximum number of operations on slot 0 and on slot 1. */
