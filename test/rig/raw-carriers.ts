@@ -40,7 +40,10 @@ export const quietly = <T>(act: () => T, otherwise: T): T => {
   }
 };
 
-/** Overwrites the two lines of one file alternately, changing the file's length on every write. */
+/**
+ * Alternately overwrites the two lines of one file. Like flockstep, it also changes the file's
+ * length on every write [P-3].
+ */
 const inPlace = (own: string, other: string): RawCarrier => {
   const descriptor = openSync(own, 'wx+');
   writeSync(descriptor, ' '.repeat(2 * LINE_BYTES), 0);

@@ -1,7 +1,8 @@
 /**
  * Smoke tests on rigs: real shared file systems with two clients, started on this machine. Each
- * test proves the lock, renews the proof once, and runs a small feedback job. A rig that lacks a
- * program, a device or root privileges is reported as skipped.
+ * test proves the lock, renews the proof once, and runs a small job with `--feedback`, whose output
+ * files become new items. A rig that lacks a program, a device or root privileges is reported as
+ * skipped.
  *
  * Use `npm run test:rig` to test all rigs with the demo job, a killed master and injected faults.
  */

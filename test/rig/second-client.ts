@@ -131,8 +131,8 @@ export const useFromSecondClient = async ({ clients }: Rig): Promise<Record<stri
   await b.sees('followed', 'early');
   a.write('word', 'late\n');
   const lineSeconds = await b.sees('followed', 'late');
-  // Make the client cache `files` as missing, as happens when a step finds a result just before its
-  // file is published.
+  // Make client `b` cache the directory `out/files` as missing. This happens in practice when a
+  // pipeline step finds a result just before the result's output file is published.
   await b.expect('test -e out/files', 1);
   a.write('first.go');
   const resultSeconds = await b.sees('passed', 'file of first');

@@ -148,7 +148,8 @@ export const runBadDays = (seed: number, tally: BadDaysTally): Promise<void> => 
       slept.add(victim);
       victim.master.pause(lengthMs);
       tally.sleepers += 1;
-      // If all masters stall together, only a restarted master can evict them.
+      // Allow this master to be evicted only if another one can notice its silence. If all masters
+      // stall together, that requires a master that was killed and has been restarted.
       const isPassed = !isAllAsleep || deadly.length > 0;
       if (isPassed && lengthMs > TTL_MS) cluster.isStruck.add(victim);
       if (!isAllAsleep) await world.sleep(1_000 * random.unit());

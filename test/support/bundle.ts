@@ -1,4 +1,7 @@
-/** The bundle of all commands, which loads much faster than its modules. */
+/**
+ * Gives tests the CLI's entry points from the bundle that contains all commands. The bundle loads
+ * much faster than the individual modules.
+ */
 import { join } from 'node:path';
 import { loadBundle } from '../../src/host/loader/load-bundle.ts';
 import type * as CommandLine from '../../src/frontends/cli/bundles/all.ts';

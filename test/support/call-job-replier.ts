@@ -1,7 +1,7 @@
 /**
  * The callee process for call-job.ts. It runs the production `Replier` with a real clock until it
- * is stopped or killed. Procedures of the effect classes `outside` and `marked` record their
- * effects in files under the plan's `home` directory.
+ * is stopped or killed. Procedures with external effects (the effect classes `outside` and `marked`
+ * in docs/reference/calls.md) record those effects in files under the test's `home` directory.
  */
 import { appendFileSync, existsSync, linkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { setTimeout } from 'node:timers/promises';

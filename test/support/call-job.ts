@@ -1,8 +1,8 @@
 /**
  * Runs calls between two real processes, a requester (caller) and a replier (callee), on a real
- * directory, and then checks the protocol's invariants. At any file operation, the fault injection
- * shim may kill a process or return a false result. Killed processes are restarted until all calls
- * have completed; each start is called a "life".
+ * directory, and then checks the protocol's invariants. At any file operation, the fault shim (a
+ * preloaded library) may kill a process or return a false result. Killed processes are restarted
+ * until all calls have completed; each start is called a "life".
  *
  * The checks use logs written as events happen: effects when they occur, replies before they are
  * published, and outcomes when the caller receives them. The procedures' state is read from the
@@ -265,8 +265,9 @@ export class CallJob {
   }
 
   /**
-   * Checks the limits on files of each kind in a requester's mailbox directory, per slot and across
-   * its concurrent sessions.
+   * Checks that message files do not accumulate in a requester's mailbox directory. Each kind of
+   * file (calls, replies and refusals) is limited both per slot and in total over the requester's
+   * concurrent sessions.
    */
   private checkBounds(): void {
     const mailboxes = join(this.home, 'shared', layout.callsTo(this.epoch, REPLIER));
@@ -358,8 +359,9 @@ const checkWork = (
       assert.equal(outcome.body.status, STATUS.OK, what);
       assert.equal(effects, whole, `replied, ${effects} effects of ${what}`);
     } else if (outcome.kind === 'refused') assert.equal(effects, 0, `refused ${what}`);
-    // Because the journal survives, the outcome can be unknown only for an `outside` effect, or a
-    // session lost during one.
+    // The outcome is unknown. The journal survives every kill, so this is allowed only for a call
+    // of the effect class `outside`, whose effect cannot be repeated if a kill or the loss of the
+    // session interrupts it. A caller that does not store its calls (`isKept` is false) is exempt.
     else if (isKept) assert(effect === 'outside', `${what} ends unknown: ${outcome.text}`);
   }
   assert(bodies.size <= 1, `two bodies of ${what}`);

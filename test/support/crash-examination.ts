@@ -1,4 +1,4 @@
-/** Examines a single crash. */
+/** Lets a test diagnose one crash of a target with the code that an exploration uses. */
 import { CrashExaminer, type DiagnosedCrash } from '../../src/host/fuzzing/crashes/examine.ts';
 import { Processes } from '../../src/host/fuzzing/crashes/processes.ts';
 import type { CoverageBuild } from '../../src/base/records/exploration/options.ts';

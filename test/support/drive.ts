@@ -1,4 +1,4 @@
-/** Runs fs-driver in a process of its own and returns its answers, one per call. */
+/** Runs file system calls in a separate process (fs-driver.ts), and returns one answer per call. */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { DriverAnswer, DriverCall } from './fs-driver.ts';

@@ -1,5 +1,6 @@
 /**
- * The simulation of many hosts in a plain process, which is faster than under the test runner.
+ * Simulates a job on hundreds of hosts (model/hundreds.ts) in a plain process, which is faster than
+ * running it under the test runner.
  *
  *   node dist/test/support/hundreds-main.js [MASTERS]
  */

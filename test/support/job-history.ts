@@ -184,8 +184,8 @@ export class JobHistory {
     const inputs = this.versions.map((version, index) => inputOf(index, version));
     const named = inputs.filter(() => this.world.chance(0.8));
     await this.ledger.add(this.ledger.selector.noteKept(named));
-    // Sometimes leave reselecting the unchanged items to a later step, so that readers first see
-    // the selection without them.
+    // Finished items whose input is unchanged join the new selection through a separate write.
+    // Sometimes postpone that write, so that readers first see the selection without these items.
     if (this.world.chance(0.5)) await this.ledger.selector.kept.write();
   }
 

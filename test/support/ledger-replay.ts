@@ -31,8 +31,8 @@ export class Replay {
   selection = 0;
   applied = 0;
   /**
-   * Counts the items that `keep` operations have selected, and the keys that they have listed as
-   * exceptions.
+   * Statistics on `keep` operations, which add finished items to a new selection in bulk: the items
+   * that they have selected, and the keys that they have listed as exceptions.
    */
   readonly kept = { done: 0, failed: 0, shared: 0, except: 0 };
 

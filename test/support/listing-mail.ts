@@ -36,8 +36,8 @@ export class ListingMail implements ReplierMail {
   private readonly folders: MailDirectories;
   private readonly noise: NoiseQuarantine;
   /**
-   * The name of each pending call, keyed by the peer and the file name stem that a refusal of the
-   * call would have.
+   * The file name of each pending call. A peer that refuses a call answers with a refusal file, so
+   * the key consists of the peer and the stem of that file's name.
    */
   private readonly calls = new Map<string, string>();
 
@@ -91,7 +91,9 @@ export class ListingMail implements ReplierMail {
     return clock.sleep(Math.min(pollMs, untilMs - clock.now()));
   }
 
-  /** Resolves when no stray file is still being quarantined. */
+  /**
+   * Resolves once every file that was found not to be a message has finished moving to quarantine.
+   */
   settled(): Promise<void> {
     return this.noise.settled();
   }

@@ -1,4 +1,7 @@
-/** The object with some of its methods replaced; the others keep their own `this`. */
+/**
+ * Returns a proxy for `whole` in which `methods` replace the methods of the same name. All other
+ * methods are still called with `whole` as `this`.
+ */
 export const overriding = <T extends object>(whole: T, methods: Partial<T>): T =>
   new Proxy(whole, {
     get: (target, key) => {

@@ -138,7 +138,7 @@ export class Master {
     throw new Error(`master ${this.rank} told no outcome: ${this.errors}`);
   }
 
-  /** The master's only record of renewal metrics, and the time at which it was reported. */
+  /** The renewal metrics, which a master must report exactly once, and the time of that report. */
   get renewals(): { at: number; metrics: RenewalMetrics; quarantined: number } {
     const records = this.events('renewals');
     assert.equal(records.length, 1, `master ${this.rank} tells its renewals once`);
@@ -255,8 +255,8 @@ export class Job {
     await waitUntil(
       () => this.masters.every((each) => each.exitedAt > 0 || each.events('renewals').length > 0),
       'every master to tell its failure',
-      // A master that lags behind root reports a hung lock too late, which forces a new view each
-      // time.
+      // Allow for several timeouts. A master that lags behind root reports a hung lock call too
+      // late for that proof, and each time this happens, the masters start over in a new view.
       10 * DEFAULTS.clusterTimeoutMs,
     );
     return new Set(this.results(output));

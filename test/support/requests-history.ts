@@ -1,7 +1,7 @@
 /**
- * Records the history of a simulation of requests. Stored records are parsed as plain JSON at the
- * moment the simulated server creates them, so the history does not depend on any of the logic
- * under test.
+ * Records what happens in a simulated job that receives requests such as `stop` and `add`
+ * (requests-world.ts). Stored records are parsed as plain JSON at the moment the simulated server
+ * creates them, so the history does not depend on any of the logic under test.
  */
 import type { MasterOutcome } from '../../src/coordinator/members/events.ts';
 import type { SimulatedWorld } from '../../src/testing/sim/index.ts';

@@ -8,7 +8,10 @@ import type { Command, History, LogEntry, Master, Phase, Step } from './requests
 export interface Bounds {
   /** The longest delay before a host sees a new file name. */
   readonly visibilityMs: number;
-  /** The time within which masters obey a request that no command has confirmed. */
+  /**
+   * The time within which masters must obey a stored request, even if the command that stored it
+   * never exits with status 0 to confirm it.
+   */
   readonly obeyedWithinMs: number;
 }
 

@@ -60,7 +60,7 @@ class Turns {
   async take(): Promise<void> {
     const { random, job } = this;
     if (this.masters.size === 0 && random.chance(0.5)) this.startRun();
-    // Some turns follow each other closely, so that their commands overlap.
+    // Wait before this turn's action. Some waits are short, so that successive commands overlap.
     await job.world.sleep(random.unit() * random.pick([20, 500, TTL_MS]));
     const draw = random.unit();
     if (draw < 0.62) this.command();

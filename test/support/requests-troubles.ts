@@ -82,8 +82,8 @@ export class Troubles {
     if (armed === undefined || armed.points-- !== 0) return false;
     const { process, trouble } = armed;
     this.count(`${trouble.kind} of ${process.name.replace(/-\d+$/, '')}`);
-    // Defer the stall. Within the current event, it would advance the process's clock while the
-    // files that it reads stayed unchanged.
+    // Start the stall in a later simulation event. If it started in the current one, the process's
+    // clock would jump ahead while no other process could change the files that it reads.
     if (trouble.kind === 'stall') void this.world.sleep(0).then(() => process.pause(trouble.ms));
     return trouble.kind === 'kill';
   }

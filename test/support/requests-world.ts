@@ -230,8 +230,9 @@ export class SteeredJob {
   }
 
   /**
-   * A lease cannot be revoked on a full disk, so `gc` may then remove the staging directory of a
-   * holder that has exited without revoking its lease first.
+   * Whether `gc` may remove this staging directory without first revoking the lease of its attempt.
+   * A lease cannot be revoked on a full disk, so this is allowed if the disk has been full and the
+   * lease's holder has exited.
    */
   private mayGoUnrevoked(stage: string): boolean {
     const { steps, masters, fullDisks } = this.history;

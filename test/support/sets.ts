@@ -1,6 +1,7 @@
 /**
- * Each test file is in one of the sets `quick` and `ci`. `npm test` runs the first. `.ci/run` adds the
- * part of the second that test/gate.ts lists, and `.ci/run --all` adds all of it.
+ * Decides which test files run, and in what order. Each file belongs to one of two sets, `quick` or
+ * `ci`. `npm test` runs `quick`. `.ci/run` also runs the part of `ci` that test/gate.ts lists, and
+ * `.ci/run --all` runs both sets in full.
  */
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,8 @@
 /**
  * Matches each row of the RPC slot conformance table with the tests that run it
- * (test/calls/slot-conformance.md).
+ * (test/calls/slot-conformance.md). A row describes one required behaviour, and is tested at three
+ * levels: on pure functions (`pure`), on a simulated directory (`folder`), and in separate
+ * processes (`processes`).
  */
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

@@ -141,7 +141,8 @@ export class StormUser {
   }
 
   async stop(isKilled: boolean): Promise<void> {
-    // A process that is still starting may count as a later run.
+    // Expect only processes that have been in a view to obey the stop. A process that is still
+    // starting may count as part of a later run, to which the stop does not apply.
     const pids = membersOf(this.storm.fixture);
     const bound = this.storm.members.filter(({ pid }) => pids.has(pid));
     const { isStored, answer } = await this.ask(['stop'], isKilled);

@@ -17,7 +17,10 @@ export const syntheticIdentity = (dir: string, client: string): IdentityPort => 
   return { observe: () => ({ ...real.observe(), client, synthetic: true }) };
 };
 
-/** Runs a master on real files under the identity `client`, so that masters of one host prove the lock. */
+/**
+ * Runs a master on real files under the client identity `client`. Masters on one host can thus pose
+ * as different clients, which the lock proof needs in order to test the lock between them.
+ */
 export const runAsClient = async (
   client: string,
   { dir, output, input }: Dirs,

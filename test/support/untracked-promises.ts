@@ -1,8 +1,10 @@
 /**
- * Preloaded into each test file (test/run.mjs). To attribute an uncaught error to its test, Node's
- * runner records every promise through an async hook, which takes a quarter of a simulation's time.
- * In the files of simulations, the hook therefore records only the tests. An uncaught error then
- * fails the file, and not one test.
+ * Speeds up simulations under the test runner. test/run.mjs preloads it into each test file.
+ *
+ * To attribute an uncaught error to its test, Node's runner records every promise through an async
+ * hook, which takes a quarter of a simulation's time. In test files that run simulations, this
+ * module therefore makes the hook record only the tests themselves. An uncaught error then fails
+ * the whole file instead of a single test.
  */
 import asyncHooks, { AsyncResource, type HookCallbacks } from 'node:async_hooks';
 

@@ -25,7 +25,7 @@ export interface WhyJob {
 
 const startedIn = new WeakMap<TestContext, Running[]>();
 
-/** A test whose masters are killed before its directory is removed. */
+/** Defines a test, and kills the masters that it started before its directory is removed. */
 export const staged = (what: string, body: (context: TestContext) => Promise<void>): void =>
   void test(what, async (context) => {
     startedIn.set(context, []);

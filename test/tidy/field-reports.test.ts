@@ -1,4 +1,7 @@
-/** Checks that test titles cite exactly the rows listed in test/fault/field-reports.md. */
+/**
+ * Checks that each row of test/fault/field-reports.md (a fault reported by users of other tools) is
+ * cited in a test title, and that every cited row exists.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

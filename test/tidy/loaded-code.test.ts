@@ -31,10 +31,16 @@ const assertLacks = (bundle: string, own: string, unwanted: readonly RegExp[]): 
 };
 
 const EXPLORATION = /^(runner\/(explore\/|scheduler\/exploration)|host\/fuzzing\/)/;
-/** Excludes systems/enclosing.ts, which is needed to interpret a batch system's signals. */
+/**
+ * Matches the batch system modules, except systems/enclosing.ts, which is needed to interpret a
+ * batch system's signals.
+ */
 const BATCH_SYSTEMS =
   /^jobs\/batch\/(submission|queue|systems\/(known|slurm|pbs|lsf|grid-engine))\.ts/;
-/** Excludes the code that reads results, which a master needs in order to find lost ones. */
+/**
+ * Matches the modules that read a job, except those that read results, which a master needs in
+ * order to find lost ones.
+ */
 const READERS = /^(jobs\/reader\/(open|locate|logs|exploration)|library\/api\/(status|job)\/)/;
 const COMMANDS = /^host\/(workers\/(pool|host-process)|inputs\/paths\/dependencies)\.ts/;
 const CHANGES = /^runner\/changes\/(judgement|declared-owners)\.ts/;

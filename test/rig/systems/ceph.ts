@@ -221,8 +221,8 @@ const up = async (directory: string, options: Options): Promise<Rig> => {
         heal: null,
         kills: ['a'],
       },
-      // Only mark the store as full. If really filled, the in-memory store drops writes beyond its
-      // failsafe ratio.
+      // Mark the store as full instead of filling it. Once its usage exceeds Ceph's failsafe ratio,
+      // the in-memory store would drop writes.
       'disk-full': {
         what: 'the object store made to report itself as full',
         countsFromBegun: true,

@@ -1,4 +1,8 @@
-/** GlusterFS without its management daemon: one brick process, two FUSE clients with the stock translators. */
+/**
+ * Starts GlusterFS for the file system tests, without its management daemon: one storage server (a
+ * "brick") and two FUSE clients. They use the standard translators, which are the modules that
+ * GlusterFS stacks to form a volume.
+ */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

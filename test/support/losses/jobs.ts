@@ -170,8 +170,10 @@ export const hasTables = ({ runs }: Job): boolean => runs.flat().includes('table
 const fannedOut = (text: string): string => `${sha256(text).slice(0, 2)}/${sha256(text)}`;
 
 /**
- * For each step of committing a result, the pattern with which the fault shim (a preloaded library
- * that injects errors) selects the fsync that fails in each run.
+ * For each step of committing a result, selects the fsync calls that the fault shim (a preloaded
+ * library that injects errors) makes fail. Each value has the form `WHEN PATH` (see
+ * src/testing/faults/shim.c). For example, `3+4 /ledger/` selects the third fsync of a path that
+ * contains `/ledger/`, and every fourth one after it.
  */
 export const FAILING_SYNCS: Readonly<Record<string, string>> = {
   'staged-file': '1 /out/text-of-files-1$',

@@ -1,6 +1,6 @@
 /**
- * The input directories of a simulated user, who randomly edits them, passes them on command lines
- * and moves them.
+ * Manages the input directories of the simulated user (user.ts) in tests of repeated runs. The user
+ * randomly edits the directories, passes them on command lines and moves them.
  */
 import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * The lines, table and `:::` values of a simulated user, who randomly edits them and passes them on
- * command lines.
+ * Manages the inputs that are not files (lines, table rows and `:::` values) for the simulated user
+ * (user.ts), who randomly edits them and passes them on command lines.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -49,9 +49,10 @@ export const COMMAND_HEADER = `#!/bin/sh\n//bin/sh -c :; ${DETECT_NOHUP}; ${SIZE
  * Generates `bin/flockstep` for the standalone archive. `node` and `main` are relative to the
  * archive's directory, unless `node` is absolute.
  *
- * `env` would mistake a path containing "=" for a variable assignment, so Node is then started
- * through `nice`. BusyBox may lack `nice`, but its shell drops no variables and can be used
- * instead.
+ * Node is started through `env`, which restores the variables that the shell dropped. If Node's
+ * path contains "=", `env` would mistake it for a variable assignment, so `env` then runs `nice`,
+ * which runs Node. BusyBox may lack `nice`, but its shell drops no variables and can take the place
+ * of `nice`.
  */
 export const standaloneLauncher = (node: string, main: string): string =>
   [

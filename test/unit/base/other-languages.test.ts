@@ -1,4 +1,7 @@
-/** Tests which expressions in braces trigger a notice when they do not name a column. */
+/**
+ * Tests which expressions in braces are reported as unknown placeholders. Braces that belong to
+ * another language in the command, such as Perl or awk, must not be reported.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { suspectPlaceholders } from '../../../src/base/template/expansion.ts';

@@ -33,7 +33,10 @@ const hostile = fc.oneof(
 interface Trial {
   readonly script: Script;
   readonly name: string;
-  /** The name must not be rejected if the script's `takes` level is at least this value. */
+  /**
+   * The script must accept this name if its `takes` level is at least this value. The level says
+   * how unusual a file name the script accepts (`TAKES` in ../shell-grammar.ts).
+   */
   readonly needs: number;
 }
 

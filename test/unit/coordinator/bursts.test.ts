@@ -1,6 +1,7 @@
 /**
- * Counts the reads during a burst of messages, when a peer's register (its state file) is kept
- * open, and tests the return to reopening it for each read [P-340]. The files are local.
+ * Tests how a master reads a peer's register (its state file). It normally reopens the file for
+ * each read, but keeps it open during a burst of messages [P-340]. The tests count the reads in a
+ * burst, and check that the master goes back to reopening the file. The files are local.
  */
 import assert from 'node:assert/strict';
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';

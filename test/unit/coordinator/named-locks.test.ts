@@ -1,6 +1,6 @@
 /**
- * Tests races in the named lock protocol that simulations rarely produce. Each test supplies the
- * reply to every call itself.
+ * Tests races in the protocol for named locks, which a program's members request from root.
+ * Simulations rarely produce these races, so each test supplies the reply to every call itself.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

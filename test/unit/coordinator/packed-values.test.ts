@@ -1,4 +1,7 @@
-/** Tests the packed encoding of values: round trips, rejected values and corrupt data. */
+/**
+ * Tests the packed encoding (a line of JSON followed by raw bytes) in which group members exchange
+ * values: round trips, rejected values and corrupt data.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';

@@ -32,8 +32,9 @@ test('the renewal delay is determined by the epoch and generation, and the due t
 /**
  * Starts 1 024 jobs simultaneously, with an interval of 60 s and a jitter of 0.1, and counts their
  * renewals in buckets of 100 ms. Without jitter, all renewals of one round (generation) would fall
- * into one bucket. The figures published for a different set of epochs are a peak of 26 and 2 232
- * buckets. These epochs give a peak of 31 and 2 237 buckets.
+ * into one bucket. With it, the fullest bucket has 31 renewals, and 2 237 buckets are used. The
+ * exact figures depend on the jobs' IDs (epochs), from which the jitter is derived: those published
+ * for a different set of IDs are 26 and 2 232.
  */
 test('jitter spreads out the renewals of 1,024 jobs over 12 generations', () => {
   const jobs = Array.from({ length: 1024 }, (_, index) => ({

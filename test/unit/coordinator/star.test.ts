@@ -81,7 +81,8 @@ test('P-173: when the root master goes silent, a master polls all peers to find 
   look(0, []);
   assert.deepEqual(look(500, [1, 3]), [0]);
   assert.deepEqual(look(SILENT_MS, [1, 3]), [0, 1, 3]);
-  // A write made before that poll does not show that its master is still alive.
+  // That poll was the first to read master 1. The write that it found could be arbitrarily old, so
+  // it does not show that master 1 is still alive.
   assert.equal(peers.hasAdvanced(incarnationOf(1)), false);
   for (let atMs = 1_500; atMs <= TTL_MS + 1; atMs += 500) look(atMs, [1]);
   look(TTL_MS + 1, [1]);

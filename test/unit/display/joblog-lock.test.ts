@@ -39,7 +39,8 @@ test('a writer stuck holding the job log lock is bypassed, and the other writers
   };
   const patient = [lockWith(60_000).hold(append), lockWith(60_000).hold(append)];
   await lockWith(50).hold(async () => {
-    // The first lock file becomes free while the second is in use.
+    // This writer has given up on the stuck writer's lock file, and holds a second one. Now let the
+    // stuck writer release the first file: the other writers must still wait.
     wake();
     await stuck;
     patient.push(sleeper.hold(append));

@@ -1,6 +1,7 @@
 /**
- * Tests how an executor selects all of a script's done calls with one request, and when it stores
- * that request.
+ * Tests how Python's `Executor` records which calls reuse the results of earlier runs. A single
+ * request adds all of those calls to the current selection. The tests cover how the request encodes
+ * them, and when it is stored.
  */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';

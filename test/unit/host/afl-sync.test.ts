@@ -1,4 +1,7 @@
-/** The parts of a hybrid campaign that work on an AFL++ sync directory. */
+/**
+ * Tests how an exploration cooperates with AFL++ fuzzers through their sync directory: exporting
+ * and importing inputs, resuming a fuzzer, and dividing the fuzzers among masters.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { dirname, join } from 'node:path';

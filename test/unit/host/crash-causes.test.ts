@@ -20,7 +20,9 @@ const RECORDED = JSON.parse(readFileSync(file, 'utf8')) as Record<string, CrashE
 const recorded = (name: string): CrashEvidence =>
   RECORDED[name] ?? assert.fail(`no report ${name}`);
 
-/** Summarizes a cause in one line. A "!" after the type marks a failed check. */
+/**
+ * Summarizes a cause in one line. A "!" after the type marks a failed check, such as an assertion.
+ */
 const brief = ({ type, frames, isCheck }: CrashCause): string =>
   [
     `${type}${isCheck ? '!' : ''}`,

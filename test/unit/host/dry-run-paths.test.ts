@@ -1,4 +1,4 @@
-/** The paths in the commands of a dry run. */
+/** Tests the paths that a dry run shows in the commands that it would run. */
 import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';

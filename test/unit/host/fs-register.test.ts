@@ -31,7 +31,10 @@ test('a short register frame fully overwrites a previous longer frame', (context
 
 const CAPACITY = 2 * 4096;
 
-/** Writes 64 frames as a burst and checks the whole file after each. Returns the number of calls. */
+/**
+ * Writes 64 frames in quick succession, and checks the whole file after each. Returns the numbers
+ * of write, truncate and sync calls.
+ */
 const writeBurst = (context: TestContext, writeRequestBytes: number, failingSync?: number) => {
   const path = join(temporaryDirectory(context), 'register');
   const register = createRegisterFile(path, {

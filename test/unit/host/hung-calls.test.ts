@@ -1,4 +1,4 @@
-/** When a file call counts as hung. */
+/** Tests how long a file system call may take before it counts as hung. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { callDeadlineMs } from '../../../src/host/fs/hangs/deadline.ts';

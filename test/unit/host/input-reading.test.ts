@@ -142,7 +142,8 @@ test('an input with the same size and mtime but a different inode is rehashed', 
   const master = corpus();
   const [found] = taken(await scan(master));
   assert.ok(found?.modifiedNs !== undefined);
-  // The ctime of a file cannot be set, so give the item a different digest and inode instead.
+  // A test cannot set a file's ctime, so simulate a replaced file by changing the item instead:
+  // give it a different digest, and then a different inode too.
   const item = { ...found, id: '1'.repeat(64), adopted: false };
   assert.ok('path' in (await master.open(item)));
   assert.ok('changed' in (await master.open({ ...item, inode: '1' })));

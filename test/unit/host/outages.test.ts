@@ -1,6 +1,6 @@
 /**
- * Tests the outage handling that can be checked without a cluster: causes, limits, clocks and
- * records.
+ * Tests the parts of handling a file server outage that can be checked without a cluster: causes,
+ * limits, clocks and records.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,6 @@
-/** What --max-output keeps of a stream, and the last line that is read from it. */
+/**
+ * Tests which parts of a command's output `--max-output` keeps, and how the last line is extracted.
+ */
 import assert from 'node:assert/strict';
 import { isUtf8 } from 'node:buffer';
 import { test } from 'node:test';

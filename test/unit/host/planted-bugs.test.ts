@@ -1,6 +1,7 @@
 /**
- * Tests that the crashes from each deliberately planted bug either form one group with the right
- * source line, or get a hint. The reports were recorded by support/planted-bugs-main.ts, with clang
+ * Tests crash grouping on targets with deliberately planted bugs. The crashes from each bug must
+ * either form one group with the right source line, or come with a hint that tells the user how to
+ * get a more precise report. The reports were recorded by support/planted-bugs-main.ts, with clang
  * 14, gcc 12, gdb 13, glibc 2.36 and Rust 1.95.
  */
 import assert from 'node:assert/strict';

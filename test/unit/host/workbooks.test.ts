@@ -11,7 +11,7 @@ import { partsOf, zipOf, type Extras } from '../support/workbook.ts';
 
 const text = (value: string, address = ''): string =>
   `<c${address && ` r="${address}"`} t="inlineStr"><is><t>${value}</t></is></c>`;
-/** A row and cells without addresses. */
+/** Builds the XML of a row. By default, the row and its cells have no address (`r` attribute). */
 const row = (cells: readonly string[], attributes = ''): string =>
   `<row ${attributes}>${cells.map((cell) => (cell === '' ? '<c/>' : cell.startsWith('<') ? cell : text(cell))).join('')}</row>`;
 const sheet = (rows: readonly string[], merged: readonly string[] = []): string =>

@@ -33,8 +33,8 @@ test("a host's agents stay within a typical process limit, whether started toget
   for (const [size, max] of [
     [16, 1024],
     [64, 4096],
-    // Without a group size, agents assume fewer members than this, so the later agents must use
-    // smaller pools.
+    // An agent that is not given the group's size assumes fewer than 112 members. The agents that
+    // join last therefore find few threads left, and must use smaller pools.
     [112, 4096],
   ] as const) {
     assert.ok(size * tasksOf({ ...ON_SERVER, size, limit: limitOf(max) }) <= max, 'together');

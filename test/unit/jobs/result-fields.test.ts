@@ -1,4 +1,7 @@
-/** The fields of a last line that is a JSON object, and their columns in `results` and the report. */
+/**
+ * Tests commands whose last line of output is a JSON object: how its fields are read, and how they
+ * become columns in `results` and the report.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
@@ -161,7 +164,8 @@ test('a parameter or field shadows a built-in column of the same name, unless th
     const withField = result(JSON.stringify({ [name]: 'mine' }));
     assert.deepEqual(cellsOf(withField, `${name},.${name},(${name})`), [plain, 'mine', ours], name);
     assert.equal(readingFor(name).fields, !KEPT_NAMES.includes(name), name);
-    // The position of an item is itself a parameter.
+    // `#`, the item's position, is already a parameter, so a user's parameter cannot have that
+    // name.
     if (name === '#') continue;
     const withParameter = result('', [{ name, value: 'mine' }]);
     assert.deepEqual(cellsOf(withParameter, `${name},{${name}},(${name})`), [plain, 'mine', ours]);

@@ -1,4 +1,7 @@
-/** Rows come back from their compact form unchanged, and in the order of their inputs. */
+/**
+ * Tests that a job's result rows, which a listing stores in a compact form, are returned unchanged
+ * and in the order of their inputs.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ItemResult } from '../../../src/jobs/reader/results/item-result.ts';

@@ -21,8 +21,9 @@ import { golden, goldenError } from '../../support/golden.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /**
- * Returns why node slot 7 may not start again, or '' if it may. `starts` has one word for each
- * previous start: the marker that it recorded in addition to `began`.
+ * Each node that `submit` requests is a slot, which may be started several times. Returns why slot
+ * 7 may not start again, or null if it may. `starts` has one word for each previous start: the
+ * marker that the start recorded in addition to `began`, or `-` as a filler.
  */
 const why = (starts: string, replacementsMax = 20, maxInterruptions = 3): string | null => {
   const marks = starts

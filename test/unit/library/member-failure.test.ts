@@ -1,4 +1,7 @@
-/** Tests that a member warns about its failure if and only if no operation has reported it. */
+/**
+ * Tests that a failed group member prints a warning if and only if none of its operations has
+ * reported the failure to the program.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -95,7 +95,8 @@ test('visitCompletions parses only transactions with completion records but dete
   for (let number = 1; number <= last; number++) {
     const path = `${FOLDER}/${first}/${number}.json`;
     const text = Buffer.from(world.files.get(path)?.bytes ?? []).toString();
-    // This corruption also hides a completion record from the raw byte search.
+    // The reader skips parsing a transaction whose bytes lack "exitStatus", which every completion
+    // record contains. This corruption removes that word, and must be reported nevertheless.
     write(path, text.replaceAll(/Status|kind/g, 'x'));
     await compare();
     assert.ok(warnings.pop()?.startsWith(path), path);

@@ -1,4 +1,4 @@
-/** Selecting the finished items of an earlier run all at once. */
+/** Tests how a run adds the finished items of an earlier run to its selection in bulk. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ledgerCopy } from '../../../src/runner/ledger/copy.ts';

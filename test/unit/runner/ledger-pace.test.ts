@@ -28,7 +28,8 @@ test("a claim does not lock or write other masters' shards if they turn out to b
   await world.clock.sleep(5_000);
   const before = { ...b.counters };
   assert.deepEqual(await b.claim(64), []);
-  // Each of b's own shards costs one rejected transaction, because b expects no other writer there.
+  // b expects no other writer in the 8 shards that it owns, so it writes to each without reading
+  // first. Each of those transactions is rejected, because a has written there.
   assert.equal(b.counters.transactions - before.transactions, 8);
   assert.equal(b.counts().pending, 0, 'it has read all of them');
   const again = { ...b.counters };

@@ -332,8 +332,8 @@ test('the ledger detects a create call that reports success although another tra
       directory: {
         ...ports.directory,
         createOnce: async (path, bytes) => {
-          // While the victim's own write is still in flight, it learns the other master's position
-          // and reads that master's transaction.
+          // While the victim's write is in flight, the other master takes the same transaction
+          // number, and the victim reads that transaction. The write then falsely reports success.
           await honest.add([newItem(0)]);
           await victim.catchUp(honest.positions());
           await ports.directory.createOnce(path, bytes);

@@ -1,6 +1,6 @@
 /**
- * Tests the keys of storage format 5 that this release never creates itself. It must either
- * preserve them or reject the record.
+ * Tests the record keys that storage format 5 reserves but this release never writes itself. When
+ * it reads a record with such a key, it must either preserve the key or reject the record.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

@@ -1,4 +1,7 @@
-/** A reopened item keeps its result until a command may have started. */
+/**
+ * Tests that an item that is due to run again keeps its previous result until the new command may
+ * have started.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Lease } from '../../../src/base/records/items/item.ts';

@@ -35,9 +35,10 @@ const afterQuickCommands = (count: number, slots = slotsFor(QUEUING)): WorkerSlo
 
 test("a worker's queue starts with one slot and grows while commands are short", () => {
   assert.equal(assignAll(afterQuickCommands(0)), 1);
-  // The average duration has fallen to 28 ms, which does not count as quick yet.
+  // After 27 commands, the estimated duration has fallen to 28 ms, which is not yet short enough
+  // for the queue to grow.
   assert.equal(assignAll(afterQuickCommands(27)), 1);
-  // At 22 ms, five commands fill the 100 ms of a worker's queue.
+  // After 29, the estimate is 22 ms. A worker's queue holds 100 ms of work, which is five commands.
   const slots = afterQuickCommands(29);
   assert.equal(assignAll(slots), 5);
   slots.noteReady(2);

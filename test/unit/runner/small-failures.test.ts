@@ -1,6 +1,6 @@
 /**
- * Tests the rules that contain failures: which items run alone, which master takes which item, and
- * when a job is stopped.
+ * Tests the rules that keep a failure from spreading: which items run alone, which master takes
+ * which item, and when a job is stopped.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';

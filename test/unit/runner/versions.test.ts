@@ -1,4 +1,7 @@
-/** Which version of a program a command has run, and which files its values name. */
+/**
+ * Tests how a master notices changes to a command's program and to watched inputs, and how it finds
+ * the files that an item's values refer to.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { join } from 'node:path';

@@ -5,7 +5,7 @@ import { zipSync } from 'fflate';
 export type Cell = string | null | readonly [attributes: string, content: string];
 type Rows = readonly (readonly Cell[])[];
 
-/** The attributes that select the number formats of every workbook built here. */
+/** Cell attributes that select a number format. Every workbook built here defines these formats. */
 export const STYLE = { date: 's="1"', time: 's="2"', duration: 's="3"', percent: 's="4"' } as const;
 const FORMATS = [0, 14, 21, 46, 9].map((id) => `<xf numFmtId="${id}"/>`).join('');
 const RELATIONS = 'http://schemas.openxmlformats.org/officeDocument/2006/relationships';

@@ -1,4 +1,4 @@
-/** Matches the exports of the library with the contents of the reference. */
+/** Assigns each export of the library to its place in the table of contents (contents.ts). */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { Project } from 'typescript/sync';
