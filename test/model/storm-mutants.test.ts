@@ -22,7 +22,8 @@ interface Case {
 
 const CASES: readonly Case[] = [
   {
-    // Without the second fault, the result of the next attempt would replace the wrong one.
+    // The first fault publishes a wrong result. The second keeps that result in place, where the
+    // item's next attempt would otherwise overwrite it.
     faults: ['publish-before-commit', 'older-result-kept'],
     command: ['storm-main.js', '--small', '--weather', 'honest'],
     seed: 1,

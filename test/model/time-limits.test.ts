@@ -78,7 +78,11 @@ test('the job finishes with status 1 if its last items fail as all masters reach
     });
 });
 
-/** Kills `count` masters in turn while they run one long item, and then lets a last one run. */
+/**
+ * Starts and kills `count` masters in turn, each while it runs the job's only item, and then lets
+ * one more master run to the end. `announce` is called a second before each kill, so that the test
+ * can ask the master to leave.
+ */
 const afterKills = (count: number, announce: (started: Started) => void) =>
   simulate({ seed: 1 }, async (world) => {
     putInputs(world, 1);
@@ -110,8 +114,8 @@ test('P-136: killing a master that was asked to leave costs its item no attempt,
 });
 
 /**
- * Kills one of two masters after calling `announce` on it. Resolves to whether the ledger recorded
- * its death as an announced stop.
+ * Calls `announce` on one of two masters, and then kills that master. Resolves to whether the
+ * ledger recorded the death as an announced stop, meaning that the master was already leaving.
  */
 const countsAsStopped = (announce: (started: Started) => void) =>
   simulate({ seed: 1, clients: 2 }, async (world) => {

@@ -40,7 +40,8 @@ interface State {
   /** The view of the newest transaction in the ledger. */
   readonly ledger: number;
   /**
-   * In the `claims first` variant, the master that has announced that it will create the next view.
+   * The master that has announced that it will create the next view. Used only by `claims first`, a
+   * deliberately flawed variant of the protocol in which no other master may then propose a view.
    */
   readonly claim: number | null;
 }

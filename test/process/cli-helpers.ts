@@ -109,8 +109,8 @@ export const flockstep = (
   });
   if (typeof options.stdin === 'string') child.stdin?.end(options.stdin);
   const running = capture(child);
-  // Sending TERM twice lets the process terminate its children. Its masters also drain once it is
-  // gone.
+  // The first SIGTERM makes flockstep drain, and the second makes it terminate its commands. If the
+  // process has to be killed instead, the masters that it started notice its death and drain.
   context.after(async () => {
     if (child.exitCode !== null || child.signalCode !== null) return;
     child.kill('SIGTERM');

@@ -16,9 +16,9 @@ import { masterWords, type MasterWords } from './bad-input-helpers.ts';
 import type { Ended, Fixture } from './cli-helpers.ts';
 
 /**
- * A much cheaper, in-process equivalent of the `master` test helper, with the same arguments, files
- * and helper processes. Returns the outcome as the CLI would report it. Only `master` tests how
- * that outcome actually reaches the shell.
+ * A much cheaper, in-process equivalent of `master` in bad-input-helpers.ts, with the same
+ * arguments, files and helper processes. Returns the outcome as the CLI would report it. To test
+ * the exit status and output that a shell really receives, use `master`.
  */
 export const masterHere = async (
   context: TestContext,

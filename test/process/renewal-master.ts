@@ -15,8 +15,8 @@ import { overriding } from '../support/overriding.ts';
 import { runAsClient, type Dirs } from '../support/synthetic-client.ts';
 
 /**
- * Where to pause a proof. It starts by examining the job's directories, and ends by opening the
- * state directory a second time.
+ * Where to pause a lock proof: at its start, when it examines the job's directories, or at its end,
+ * when it opens the state directory for the second time.
  */
 type Pause = 'at the start' | 'at the end';
 

@@ -48,7 +48,7 @@ export interface Said {
 export interface ClusterOptions {
   /** Commands and jobs run as an ordinary user, even if the test runs as root. */
   readonly isOrdinary?: boolean;
-  /** A node that does not answer for this long is down. Default: Slurm's 300. */
+  /** Slurm marks a node as down if it does not answer for this long. Slurm's default is 300. */
   readonly nodeTimeoutSeconds?: number;
 }
 

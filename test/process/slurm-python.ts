@@ -1,4 +1,4 @@
-/** A Python executor from the installed wheel, on a real Slurm. */
+/** A test scenario that runs the Python `Executor` from the installed wheel on a real Slurm. */
 import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,8 +12,8 @@ export const itemId = (n: number): string => n.toString(16).padStart(64, '0');
 export const SEED = 'a'.repeat(64);
 
 /**
- * Kills the processes marked with `text`. Use it in cleanup hooks, so that a failed test leaves
- * nothing running.
+ * Kills the processes whose arguments or environment contain `text`. Use it in cleanup hooks, so
+ * that a failed test leaves nothing running.
  */
 export const killAllWith = (text: string): void => signalEach(processesWith(text), 'SIGKILL');
 

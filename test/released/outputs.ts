@@ -231,7 +231,10 @@ const addAgent = async (context: TestContext, fields: Fields): Promise<void> => 
     addValue(fields, `agent(${message.type})`, message);
 };
 
-/** Each instruction of `iterate`, and the status of a group in the middle of a round. */
+/**
+ * Collects each kind of instruction that an agent sends to its program during `iterate`, and the
+ * status of a group in the middle of a round.
+ */
 const addIteratingAgent = async (context: TestContext, fields: Fields): Promise<void> => {
   const fixture = makeFixture(context, 0);
   const [agent] = await startAgents(context, fixture, 1);

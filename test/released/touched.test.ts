@@ -1,4 +1,7 @@
-/** A job in which `--touch` of release 0.4.0 accepted a correction and adopted an item. */
+/**
+ * Tests an archived job from release 0.4.0, in which `--touch` accepted one item's hand-edited
+ * output, and adopted existing output as the result of another item.
+ */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -12,7 +12,10 @@ import { output, sleep, waitFor, type Client, type Rig, type Running } from './r
 const MEMBER = join(import.meta.dirname, 'busy-group-member.js');
 const ROUNDS_PER_STEP = 50;
 const TIMEOUT_MS = 400_000;
-/** Longer than the NFS grace period, so that a lock proof is renewed during it. */
+/**
+ * How long to wait after restarting the server. This exceeds the NFS grace period, so that a
+ * renewal of the lock proof falls within that period.
+ */
 const RESTART_MS = 110_000;
 /**
  * Kills every process whose environment contains the assignment `$0`. Each member has a distinct

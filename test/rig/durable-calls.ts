@@ -24,8 +24,8 @@ import type { CallRates } from './scenarios.ts';
 const BLOCKS = 7;
 const BLOCK_MS = 1_000;
 /**
- * Time for the code to be JIT-compiled, the write mode to be chosen and the sync latency to be
- * measured.
+ * Time for the code to be JIT-compiled, for the masters to choose how they publish their state
+ * (`--carrier auto`), and for the sync latency to be measured.
  */
 const WARM_UP_MS = 6_000;
 /** Extra time allowed for a block of appends before rank 0 asks for the result. */

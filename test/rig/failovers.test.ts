@@ -1,4 +1,7 @@
-/** Failovers on real NFS, with default options and a grace period of 90 s. See outages/scenarios.ts. */
+/**
+ * Tests file server failovers on real NFS, with default options and a grace period of 90 s. The
+ * scenarios are in outages/scenarios.ts.
+ */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { skipUnlessLong } from '../support/long.ts';

@@ -48,8 +48,9 @@ const timesOf = (ttlSeconds: number, renewSeconds: number): Times => {
 const RENEW_SECONDS = 20;
 
 /**
- * Never use a TTL below the default, because that opts into failing quickly. The manual recommends
- * a longer TTL for CephFS.
+ * Returns the time limits for a rig. The TTL is never below the default, because flockstep takes a
+ * shorter one as a request to fail quickly. It is longer if the rig's file operations can hang for
+ * a long time, as the manual recommends for CephFS.
  */
 const timesFor = ({ hangsMs = 0 }: Rig): Times =>
   timesOf(Math.max(MEMBERSHIP_DEFAULTS.memberTtlMs, 2 * hangsMs) / 1_000, RENEW_SECONDS);

@@ -1,4 +1,7 @@
-/** The k-means examples with three members on two clients, undisturbed and with members killed. */
+/**
+ * Runs the manual's k-means examples with three members on two file system clients, both
+ * undisturbed and with members killed.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -73,9 +76,13 @@ const runTrial = async (rig: Rig, project: string, [language, ranks]: Trial): Pr
   return name;
 };
 
-/** `installed` is the project that `commandOf` describes. Resolves to the names of the trials. */
+/**
+ * Runs all trials, and resolves to their names. `installed` is a directory with the examples and
+ * the installed packages, as required by `commandOf` in support/kmeans.ts.
+ */
 export const runKmeans = async (rig: Rig, place: string, installed: string): Promise<string[]> => {
-  // A guest kernel does not see the host's temporary directory.
+  // Bind-mount the project, because a client that runs in a guest kernel cannot see the host's
+  // temporary directory.
   const project = join(place, 'project');
   mkdirSync(project);
   run('mount', '--bind', installed, project);

@@ -1,4 +1,7 @@
-/** flockstep.mpi on real clients. process/python/mpi-random.test.ts compares one master with Open MPI. */
+/**
+ * Tests flockstep.mpi across real file system clients. For a comparison with Open MPI, using a
+ * single master, see process/python/mpi-random.test.ts.
+ */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inLongForm } from '../support/long.ts';

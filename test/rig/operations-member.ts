@@ -11,7 +11,8 @@ import { joinGroup } from '../../bench/group-port.ts';
 
 const ROUNDS = 200;
 /**
- * Enough rounds for the members to choose their write mode, and for the code to be JIT-compiled.
+ * Enough rounds for the members to choose how they publish their state (`--carrier auto`), and for
+ * the code to be JIT-compiled.
  */
 const WARM_UP_ROUNDS = 300;
 /** In a quiet phase (idle or waiting), counting starts after this delay. */

@@ -102,7 +102,7 @@ const suspendAndResume = async (user: User, id: string): Promise<void> => {
 };
 
 const plainJob = async (user: User): Promise<void> => {
-  // On two nodes, the third batch job waits until it is cancelled.
+  // On a cluster of two nodes, the third batch job stays queued until it is cancelled.
   const options = '--nodes 3 --time 20m';
   await user.run('touch hold');
   const { ids } = await user.submit(options);

@@ -34,8 +34,8 @@ import { makeFixture, waitUntil, type Fixture, type Running } from '../cli-helpe
 import { runAsClient } from '../../support/synthetic-client.ts';
 
 /**
- * Use a short TTL. Damage is reported after 2 s, and a longer TTL could delay the heartbeat that
- * should repair it before then.
+ * The masters' settings. The TTL is short so that heartbeats are frequent: each one rewrites the
+ * register, and must repair it within 2 s, after which the damage would be reported.
  */
 const words = (fixture: Fixture) =>
   ({

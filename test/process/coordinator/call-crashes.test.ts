@@ -281,8 +281,9 @@ describe('crashes during RPC calls', { skip: shimMissing, concurrency: AT_ONCE }
         world.rule([]);
         await world.restart();
         await world.settle();
-        // Either the client expired before the crash, or it got a full new lease at the restart.
-        // Wait long enough for both.
+        // The replier forgets a requester that has been silent for `leaseMs` plus `graceMs`. Either
+        // that happened before the crash, or the restart began the period anew, so wait it out
+        // again.
         await world.advance(leaseMs + graceMs + 1);
         await world.settle();
         headerSays(await session.ask(0, 2, [add(3)]), STATUS.BADSESSION);

@@ -111,8 +111,8 @@ test(
       // bytes.
       assert.ok(Math.abs(each.registers.bytes - first.registers.bytes) <= 64, 'registers');
       assert.ok(each.evidence.names <= 66, `evidence of ${each.evidence.names} generations`);
-      // Allow five files per master: two nonces of its own, two of its prover, and the prover's
-      // register.
+      // Allow five files per master: two for the lock proof's random values (nonces), and three for
+      // the test of how soon clients see each other's writes (src/coordinator/proof/visibility.ts).
       assert.ok(each.litmus.names <= 5 * job.masters.length, `${each.litmus.names} nonce files`);
       assert.ok(each.payloads.names <= first.payloads.names + 1, 'payloads');
     }

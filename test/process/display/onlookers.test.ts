@@ -157,7 +157,7 @@ describe('--metrics and --notify', { concurrency: 3 }, () => {
     const { path } = makeFixture(t, 0);
     const said: string[] = [];
     const places = { output: path, dir: path };
-    // The path in its environment lets the test find the shell's child process.
+    // MARK puts the test's directory in the environment of `sleep`, so that the test can find it.
     const command = `MARK='${path}' sleep 600 & wait`;
     t.after(() => signalEach(processesWith(path), 'SIGKILL'));
     const notifier = new Notifier(command, places, (line) => said.push(line), 300);

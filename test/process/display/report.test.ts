@@ -20,7 +20,8 @@ const skip = missingPrograms({ chromium: 'chromium' });
 
 const HOSTILE = '<img src=x onerror=alert(1)>.txt';
 /**
- * More strings for names and output that have a special meaning in HTML, JavaScript or a terminal.
+ * Further item names and outputs, each of which has a special meaning in HTML, JavaScript or a
+ * terminal.
  */
 const ODD = ['</script><script>alert(2)</script>', 'a\u2028b', 'c\u001b[31md', '<!--', '$&$1'];
 

@@ -20,7 +20,7 @@ import { defineProcedure, ERRORS, isFlockstepError, join, NdArray, openHost, ope
 declare const cluster: Cluster, world: Communicator, job: Job;
 `;
 
-/** A block directly below a heading is a signature. */
+/** Matches a TypeScript example. Skips a block directly below a heading, which is a signature. */
 const EXAMPLE = /(?<!^###[^\n]*\n\n)^```ts\n(.*?)^```/gms;
 
 const examples = [...PAGES.map(({ file }) => file), 'groups.md'].flatMap((page) =>

@@ -37,8 +37,9 @@ test('with --short, the items benchmark fills every table cell or reports what i
     for (const [what, count] of Object.entries(counted))
       assert.ok(count === null ? isSkipped(what) : count >= 0, `${runBy}: ${what} ${count}`);
   }
-  // `files` is derived from the difference between two short runs, whose numbers of ledger files
-  // vary with the load. It can therefore be below 1, even though each item leaves a result.
+  // `files` is the number of files left per item. It is derived from the difference between two
+  // short runs, whose numbers of ledger files vary with the load. It can therefore be below 1, even
+  // though each item leaves a result.
   assert.deepEqual(
     rows.filter(({ files }) => files !== 0).map(({ runBy }) => runBy),
     ['flockstep, 1 × 2'],
@@ -69,8 +70,8 @@ test('with --short, the slow-server benchmark counts how often each tool waits f
   const { rows = [], skipped = [] } = record.server ?? {};
   if (rows.length === 0) return t.skip(skipped.join());
   const [ours, xargs] = [rows[0], rows.at(-1)];
-  // Under xargs, the shell waits twice, to create and write its output file. In the `from` case, it
-  // also opens the file that it copies.
+  // `waits` counts how often an item waits for the file server. Under xargs, the shell waits twice,
+  // to create and write its output file. In the `from` case, it also opens the file that it copies.
   assert.deepEqual([xargs?.file.waits, xargs?.from.waits, xargs?.file.blocking], [2, 3, null]);
   for (const { perSecond = 0, waits = 0, blocking } of [
     ours?.file ?? {},

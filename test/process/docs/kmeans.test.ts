@@ -184,7 +184,7 @@ describe('programs without MPI', { skip, concurrency: true }, () => {
       async (context) => {
         const start = await open(context);
         assertEnd(await start(['sh', '-c', lineOfPage(name)]), blocksOf('text')[0] ?? '');
-        // The next test covers the other language with this launcher.
+        // By default, skip `afterDeath.language`, which the next test runs with this launcher.
         for (const language of LANGUAGES.filter((each) => isLong || each !== afterDeath.language))
           assertEnd(await start([...launch, ...commandOf(project, language)]), expected(MEMBERS));
       },

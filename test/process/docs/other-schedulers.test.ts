@@ -90,7 +90,8 @@ test(
     const evictions = amount('FLOCKSTEP_TEST_EVICTIONS', 2, 10);
     const expected: string[] = [];
     for (let attempt = 1; attempt <= evictions; attempt++) {
-      // From the second eviction on, the command outlasts the grace period of the container.
+      // From the second attempt on, the command keeps running after SIGTERM. The test then kills
+      // the container, as a scheduler would when the grace period of an eviction expires.
       if (attempt === 2) touch('slow');
       const { child, ended } = start();
       await untilLogged(expected.push(`began ${attempt}`));

@@ -197,9 +197,9 @@ test('a command starts with no signal blocked or ignored', { skip }, async (cont
 test('Node processes are spawned only by the helpers that disable the SIGUSR1 debugger', () => {
   const starters = projectFiles()
     .filter((path) => /^src\/(?!testing\/).*\.ts$/.test(path))
-    // This file only uses the path as the base for `require`.
+    // This file uses `process.execPath` only as the base for `require`.
     .filter((path) => path !== 'src/frontends/run/signal-counter.ts')
-    // This file only prints the path in a message.
+    // This file only prints `process.execPath` in a message.
     .filter((path) => path !== 'src/frontends/cli/require-node.ts')
     .filter((path) => readFileSync(join(projectRoot, path), 'utf8').includes('process.execPath'));
   // Batch scripts start main.js, which disables the debugger itself, as it does when a user starts

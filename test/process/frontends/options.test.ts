@@ -1,4 +1,7 @@
-/** Checks that no command accepts an option and then silently ignores it. */
+/**
+ * Checks that no command accepts an option and then silently ignores it. The test runs sample
+ * command lines, and records which of the parsed flags each command reads.
+ */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

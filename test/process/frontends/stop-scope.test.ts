@@ -1,4 +1,4 @@
-/** A signal to `run` ends only its own masters. */
+/** Tests that a signal to `run` stops only the masters that it started. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { waitUntil } from '../cli-helpers.ts';

@@ -277,8 +277,8 @@ test('an item that fits no host neither keeps an idle node allocated nor causes 
   run(`printf 'name,cpus\\nlong,1\\nhuge,4000\\n' >runs.csv`);
   await call(`flockstep submit --nodes 2 --leave-idle 1 --output out --max-attempts 1 \
       --table runs.csv --cpus-per-item {cpus} -- sh -c '${script}'`);
-  // If root requests a released node again, it does so within four times --leave-idle, so 5 seconds
-  // is long enough to wait.
+  // The idle master gives up its node. If root wrongly requested a replacement, it would do so
+  // within four times --leave-idle, so 5 seconds is long enough to wait.
   run(`begin 1 & until [ -s ran ]; do sleep 0.2; done
     begin 2; idle=$?; sleep 5; touch left; wait; exit $idle`);
   assert.equal(lines('submitted').length, 2);

@@ -1,3 +1,4 @@
+/** Tests that `wait` does not give up on a suspended master before its TTL has expired. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -11,15 +12,16 @@ test('wait keeps waiting for a silent master whose TTL has not expired', async (
   await job.untilBegun(1);
   master.child.kill('SIGSTOP');
 
-  // `waitForJob` calls `resetQueryBackoff` each time it checks whether the job has ended and decides to keep
-  // waiting.
+  // `waitForJob` calls `resetQueryBackoff` each time it checks whether the job has ended and
+  // decides to keep waiting. Count those decisions, and abort the wait after two.
   const enough = new AbortController();
   let judgements = 0;
   t.mock.method(StatusFollower.prototype, 'resetQueryBackoff', () => {
     judgements += 1;
     if (judgements === 2) enough.abort();
   });
-  // The job may appear to be running again for a few seconds, which restarts the checks.
+  // The job may appear to be running again for a few seconds, so restart the count whenever a
+  // status is reported.
   const onStatus = (): void => {
     judgements = 0;
   };

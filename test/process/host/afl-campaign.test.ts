@@ -192,8 +192,9 @@ test(
 const CHAIN = 12;
 const CHILDREN = 20;
 /**
- * For input N, this executor writes the child N + 1 and several leaf children, each with a new
- * feature. It waits while the file `hold-N` exists.
+ * For input N, this executor writes the child N + 1 and several children that have none of their
+ * own. Each child's `.features` file reports new coverage, so that the child is kept. The executor
+ * waits while the file `hold-N` exists.
  */
 const BREEDER = `
 n=$(cat "$1"); [ "$n" = seed ] && n=0

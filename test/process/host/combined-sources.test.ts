@@ -1,4 +1,7 @@
-/** The commands that result from combining `:::` with a table, lines or files, and from `--header :`. */
+/**
+ * Tests which commands run when `:::` is combined with a table, lines or files, or is used with
+ * `--header :`.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -91,8 +91,9 @@ for (const [name, words] of [
     `no target state leaks from one input to the next: ${[name, ...words].join(' ')}`,
     { skip },
     async (t) => {
-      // If the inputs shared a process, C would mask the crash on M, and P would cause a crash on
-      // x.
+      // The target (targets/harness.c) acts on an input's first letter, and crashes on A, M and S.
+      // If the inputs shared a process, state left by C would prevent the crash on M, and state
+      // left by P would cause a crash on x.
       const texts = ['C', 'M', 'P', 'x', 'A', '', LARGE + 'x', `S${LARGE}`];
       assert.equal(await crashesOf(t, [built(name), ...words], texts), 'MAS');
     },

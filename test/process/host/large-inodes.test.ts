@@ -1,4 +1,6 @@
-/** GlusterFS and BeeGFS have inode numbers of 2^63 or more, which Node reports as negative ones. */
+/**
+ * Tests inode numbers of 2^63 or more, which GlusterFS and BeeGFS use and Node reports as negative.
+ */
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

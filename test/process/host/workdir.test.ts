@@ -1,4 +1,4 @@
-/** Commands that start in another directory. */
+/** Tests `--workdir`, which starts commands in another directory. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';

@@ -201,7 +201,8 @@ describe('signals', { concurrency: 4 }, () => {
         *) exec ${fixture.patient} "$1";; esac`;
       const running = flockstep(t, runOf(fixture, 4, ['sh', '-c', script, 'sh']));
       await begun(fixture, 4);
-      // Give flockstep time to detect which command has ignored the signal since it started.
+      // Give flockstep time to observe which command ignores the signal from the outset. The
+      // command for 1.txt begins to ignore it only after receiving it.
       await sleep(5_000);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
         signalEach(withDescendants(running.child.pid!), signal);
@@ -280,8 +281,8 @@ it(
     const fixture = makeFixture(t, 1);
     symlinkSync('/bin/false', join(fixture.path, 'python3'));
     const parents = join(fixture.path, 'parents');
-    // Node spawns the commands until the Python helper that takes over is ready. The item fails and
-    // is retried until then.
+    // Node spawns the commands itself until a Python helper process is ready to take over. The
+    // script therefore fails, and is retried, until its parent is Python.
     const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
     const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
     await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;

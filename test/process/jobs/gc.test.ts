@@ -237,7 +237,7 @@ test("gc --retire never overwrites a job it moved aside, and gc finishes an olde
   assert.equal(refused.status, 67, refused.words);
   golden(t, refused.words);
   assert.ok(existsSync(join(dir, layout.view(1))), 'nothing was moved');
-  // Without --retire, `gc` treats the entry as already retired data, and removes it.
+  // Without --retire, `gc` takes `target` for a job that was retired earlier, and removes it.
   assert.equal((await gc(fixture, '--yes')).status, 0);
 
   // Simulate an older release's `gc` that was killed after moving the views into the epoch

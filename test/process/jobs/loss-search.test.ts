@@ -21,8 +21,8 @@ import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /**
- * The first item is not in the index of stored contents, and the other 256 fill one line of that
- * index.
+ * Just enough items for the job to get a `ContentIndex`, which lists the stored files of each
+ * result. The first item is not in that index, and the other 256 fill one line of it.
  */
 const ITEMS = 257;
 

@@ -47,7 +47,10 @@ type Outputs = Map<Step, Map<string, Output>>;
 
 interface Input {
   readonly name: string;
-  /** `text` is the data that the command reads. `content` is all the data available to it. */
+  /**
+   * `text` is the data that the command reads. `content` is everything that the upstream results
+   * offer it, whether or not it reads it.
+   */
   readonly text: string;
   readonly content: unknown;
 }
@@ -281,7 +284,8 @@ class Pipeline {
           parts.flatMap((part) => inputOf(`${name}-${part}`, [of('b', name), of('c', name)])),
         );
       case 'e':
-        // A failure blocks only its own group, but unfinished work blocks all groups.
+        // Step e has one item per group of upstream results. An upstream failure blocks only its
+        // own group, but unfinished upstream work blocks all groups.
         if (trouble !== null && trouble.kind !== 'fail' && trouble.step !== 'e') return [];
         return parts
           .flatMap((part) =>

@@ -208,8 +208,8 @@ test('--gather gives every item its own directory regardless of its name, and in
   await assertRefused(shell, 'b', 'a', 2, /cycle: .*b reads a/);
   await assertRefused(shell, 'c', 'c', 2, /its own results/);
   await assertRefused(shell, 'none', 'c', 69, /none does not exist/);
-  // The last command would exit with 75 if the first, with its invalid column, had started a new
-  // selection.
+  // The order matters. If the first command had started a new selection in job b despite its
+  // invalid column, the last command, which reads b, would exit with 75.
   for (const [status, line, cause] of [
     [2, 'run --from a --group-by size --output b -- true', /has only these columns: 1/],
     [2, 'add b ::: more', /earlier step/],
@@ -230,7 +230,8 @@ test('a step fails if it reads truncated upstream stdout, but not if it reads on
   assert.match(ofFiles.stderr, /a stored only part of the standard output of 100000/);
   assert.deepEqual(shell.lines('files'), ['100000', '3']);
   assert.deepEqual(shell.lines('placeholders').map(existsSync), [false]);
-  // The pipe would hide a failure of `cat`.
+  // The pipe hides any failure of `cat`, so flockstep itself must notice that the command read
+  // truncated output.
   const counting = ['run --print --from a --gather --output c', 'cat {}/*/stdout | wc -l'] as const;
   const { stderr } = await shell.expect(1, ...counting);
   assert.match(stderr, /failed: not counted: the file stdout of 100000 in a is cut/);

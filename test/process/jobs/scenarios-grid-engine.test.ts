@@ -1,6 +1,6 @@
 /**
- * Each scenario starts its own Grid Engine and spends most of its time waiting, so several run
- * concurrently.
+ * Runs the batch system scenarios (batch/scenarios.ts) on a real Grid Engine. Each starts its own
+ * cluster and spends most of its time waiting, so several run concurrently.
  */
 import { GridEngineCluster, missingGridEngine } from '../batch/grid-engine-cluster.ts';
 import { describeScenarios } from '../batch/scenarios.ts';

@@ -1,6 +1,6 @@
 /**
- * Each scenario starts its own Slurm and spends most of its time waiting, so several run
- * concurrently.
+ * Runs the batch system scenarios (batch/scenarios.ts) on a real Slurm. Each starts its own cluster
+ * and spends most of its time waiting, so several run concurrently.
  */
 import { isLong } from '../../support/long.ts';
 import { TIMEOUT_MS } from '../batch/cluster.ts';

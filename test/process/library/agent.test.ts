@@ -152,7 +152,8 @@ test('the job waits for a program that may still publish', async (context) => {
   const [agent, feeder] = await startAgents(context, fixture, 2);
   assert.ok(agent !== undefined && feeder !== undefined);
   agent.say({ type: 'claim', count: 1 });
-  // No items are left, but the feeder has not asked for any, so it keeps the job open.
+  // No items are left, but the second agent (`feeder`) has not asked for one. Its program may
+  // therefore still publish items, so the job must not end.
   await new Promise((wake) => setTimeout(wake, 1500));
   assert.ok(!agent.has('ended'));
   const path = join(fixture.path, 'late');

@@ -122,7 +122,8 @@ test(
       "the wheel's flockstep command preserves the exit status and the environment",
       () => {
         const command = ['flockstep', 'run', '--print', '--', 'env', '-u', '{}', ':::', 'X'];
-        // Where the path has a space, pip's own script starts through sh, which drops such a name.
+        // Use `python -m`. If the installation path contains a space, the launcher script that pip
+        // generates goes through sh, which drops variables whose names are not identifiers.
         const environment = succeeds('not.an-identifier=1', 'python', '-m', ...command);
         assert.match(environment, /^not\.an-identifier=1$/m);
         assert.doesNotMatch(environment, /LC_CTYPE/);

@@ -1,4 +1,4 @@
-/** A Python member closes while one of its procedures is running. */
+/** Tests closing a Python member while one of its remote procedures is still running. */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';

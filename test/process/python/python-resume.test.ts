@@ -12,8 +12,8 @@ import { setUp } from '../submit-fixture.ts';
 const CALLS = 200;
 const WATCHER = new URL('../targets/executor-opens.js', import.meta.url).href;
 /**
- * The Python package removes preloads from the environment of the Node process, so this wrapper
- * adds the watcher instead.
+ * Runs flockstep with WATCHER preloaded, to log the files that it opens. The test cannot set
+ * NODE_OPTIONS itself, because the Python package removes preloads from Node's environment.
  */
 const WATCHED_COMMAND = `#!/bin/sh
 NODE_OPTIONS='--import ${WATCHER}' exec "\${0%/*}/flockstep" "$@"`;

@@ -126,7 +126,7 @@ test('a downstream item fails if a --makes path of its upstream item is missing 
   await shell.expect(1, 'run --output all --from a --gather', 'true');
   await shell.expect(0, ...first);
   assert.deepEqual(await ranBy(shell, ...second), ['loud', 'silent']);
-  // An item that is done no longer needs the path.
+  // The second step's items are now done, so removing the upstream output does not affect them.
   shell.remove('made');
   assert.deepEqual(await ranBy(shell, ...second), []);
 });

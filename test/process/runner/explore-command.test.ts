@@ -273,8 +273,9 @@ test('--reserve limits the queue of generated inputs that only combine known edg
 });
 
 test('status combines the exploration statistics of all masters, and --plateau leaves the job resumable', async (t) => {
-  // The default --reserve is large enough to cover the delay before each master sees the other's
-  // item count.
+  // The children add no coverage, so they are kept only while fewer than --reserve items are
+  // queued. The default is large enough that the queue does not run dry while each master has an
+  // outdated count of the other's items.
   const job = prepare(t, `sleep 0.3; ${NEW_SIGNATURES}`);
   const master = 'master --create --size 2 --engine command --input in --output out --workers 1';
   const masters = [0, 1].map((rank) =>

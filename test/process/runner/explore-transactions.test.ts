@@ -15,7 +15,8 @@ const SEEDS = 8;
 test('in an exploration, a result and the next claim share a transaction', async (t) => {
   const { path, output } = makeFixture(t, SEEDS);
   const options = 'explore --input in --output out --engine command --workers 1 --shards 1';
-  // A result of this size is written to a file first, so the claim must wait for it.
+  // Output of this size is written to a file before it is committed. To share a transaction with
+  // the commit, the next claim must wait for that write.
   const command = ['sh', '-c', 'sleep 0.1; seq 3000', 'sh', '{}', '{out}'];
   const ended = await flockstep(t, [...options.split(' '), '--', ...command], { cwd: path }).ended;
   assert.equal(ended.status, 0, ended.stderr);

@@ -9,8 +9,8 @@ const numbers = (count: number): string[] => Array.from({ length: count }, (_, a
 
 test('a single worker starts items in list order, even when resumed with a reordered list', async (t) => {
   const { path: cwd, allow } = makeFixture(t, 0);
-  // Fast commands make the master claim items in advance, and the occasional slow command
-  // interrupts this.
+  // Mix fast and slow commands. The master claims items in advance while its commands are fast, and
+  // stops doing so when one is slow.
   const script =
     'echo $1 >>began; case $1 in *7) sleep 0.08 ;; 60) touch stop; until [ -e go ]; do sleep 0.02; done ;; esac';
   const run = (lines: readonly string[]) => {

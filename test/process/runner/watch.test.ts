@@ -48,8 +48,8 @@ test('P-150 across a view change: each watched file becomes exactly one item aft
     words(fixture, ['--masters', '2', '--member-ttl', '10', '--watch-idle', '2']),
   );
   await waitUntil(() => fixture.executions().length === 8, 'the first inputs');
-  // Let the first inputs settle. Both masters have found some of them, and they should be complete
-  // before one master is killed.
+  // The commands for the first inputs have started, and each master has found some of those inputs.
+  // Give the items time to finish before killing one master.
   await new Promise((wake) => setTimeout(wake, 2_000));
   const victim = masterOf(run.child, 1);
   assert.ok(victim !== undefined);

@@ -1,7 +1,7 @@
 /**
  * A preload (`--import`) for the Node process behind a Python executor. It makes every mount look
  * like a shared file system, and logs each file opened for reading to `opens`, prefixed by the kind
- * of call (blocking or pooled).
+ * of call: `blocking` for `openSync`, or `pooled` for `open`, which runs in the thread pool.
  */
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

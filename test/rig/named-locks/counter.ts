@@ -1,14 +1,17 @@
 /**
- * A TypeScript member and a Python member on different clients increment a counter file under a lock.
- * The first holder, which is also root, is killed. The server then restarts twice: while the lock changes
- * hands, and while a holder is between its read and its write.
+ * A TypeScript member and a Python member on different clients increment a counter file under a
+ * lock. The first holder, which is also root, is killed. The server then restarts twice: while the
+ * lock changes hands, and while a holder is between its read and its write.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { output, sleep, type Rig } from '../rig.ts';
 import { Contender, type Contest } from './contenders.ts';
 
-/** Longer than the NFS grace period, so that a lock proof is renewed during it. */
+/**
+ * How long to wait after restarting the server. This exceeds the NFS grace period, so that a
+ * renewal of the lock proof falls within that period.
+ */
 const RESTART_MS = 110_000;
 const INCREMENTS_PER_STEP = 10;
 

@@ -1,4 +1,10 @@
-/** node program.js runMaster|iterate|group COMMAND: library programs that run `COMMAND NAME`. */
+/**
+ * A program that uses the library in one of three ways during a file server outage.
+ *
+ *   node program.js runMaster|iterate|group COMMAND
+ *
+ * It runs COMMAND for each item or round, with an argument that identifies that item or round.
+ */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';

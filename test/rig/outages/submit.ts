@@ -1,4 +1,7 @@
-/** `submit` on a real Slurm, with the job and the logs of its batch jobs on a mount that pauses. */
+/**
+ * Tests `submit` on a real Slurm, with the job and the logs of its batch jobs on a mount that
+ * temporarily stops responding.
+ */
 import assert from 'node:assert/strict';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

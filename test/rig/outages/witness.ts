@@ -19,7 +19,10 @@ export class Witness {
     return readFileSync(join(this.directory, log), 'utf8').split('\n').slice(0, -1);
   }
 
-  /** Makes the first command end at the signal `outage`. All others wait for `release`. */
+  /**
+   * Makes the first command end when the test calls `signal('outage')`. All others wait for
+   * `signal('release')`.
+   */
   endOneEarly(): void {
     mkdirSync(join(this.directory, 'ends-early'));
   }
