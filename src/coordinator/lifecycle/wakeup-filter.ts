@@ -9,11 +9,16 @@ import type { PeerRegister } from '../members/peers.ts';
 import { differOnlyInCalls } from '../members/rules/register.ts';
 import type { Partners } from '../rpc/index.ts';
 
+/** The peers with which this master exchanges RPC messages, and a way to poll them. */
 type Followed = Pick<Partners, 'all' | 'changed' | 'calling' | 'read'>;
 
 export class WakeupFilter {
   private readonly partners: Followed;
   private readonly wakeup: Wakeup;
+  /**
+   * The count of wake-ups unrelated to RPC at the time of the snapshot. Undefined if `wakeup` does
+   * not count them, in which case every wake-up needs an iteration.
+   */
   private readonly wakeups: number | undefined;
   private readonly frames: ReadonlyMap<PeerRegister, Frame | null>;
   /**

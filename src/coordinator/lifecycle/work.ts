@@ -41,6 +41,7 @@ export interface MemberWork {
   ready(): Promise<void>;
   /** Called once, when the first view is open. */
   begin(): void;
+  /** Creates the part of the work that the main loop of the current view drives. */
   inView(parts: ViewParts): ViewWork;
   /**
    * Called when a view ends. Returns the `imported` flag that this master publishes in the next
@@ -64,15 +65,21 @@ export interface MemberWork {
 }
 
 export interface OrderlyExit {
+  /**
+   * Why the master is exiting. 'quiescent': all members agreed that no work is left. 'drained': the
+   * job was asked to stop, and no master has work in progress. 'left': this master asked to leave,
+   * and the others continue without it.
+   */
   readonly kind: 'quiescent' | 'drained' | 'left';
   /** Returns the statistics of all members in rank order, or null if a member was lost. */
   readonly exchange: (own: PayloadStatistics) => Promise<PayloadStatistics[] | null>;
 }
 
+/** The coordinator's components for one view, which the work can consult. */
 export interface ViewParts {
-  /** Null when there is nothing to renew: one client, or renewal is off. */
+  /** Repeats the lock proof periodically. Null if there is only one client, or renewal is off. */
   readonly renewal: Renewal | null;
-  /** Null if membership is fixed [P-183]. */
+  /** Admits and drops members by proposing the next view. Null if membership is fixed [P-183]. */
   readonly change: ViewChange | null;
   /**
    * True if a caller has sent RPC requests as separate files (a mailbox). Processes that are not
@@ -100,6 +107,7 @@ export interface PollHints {
 
 /** The interface between the work and the main loop of one view. */
 export interface ViewWork {
+  /** The state and controls needed for the members' vote on whether any work is left. */
   readonly ballot: BallotWork;
   /** Hooks for the built-in procedures, and any procedures that the work adds. */
   readonly controls: Pick<ControlHooks, 'statistics' | 'queuedItems' | 'releaseQueued'> & {
@@ -115,8 +123,11 @@ export interface ViewWork {
   readonly mayEndInStop: boolean;
   readonly polling: PollHints;
 
+  /** Called after the main loop has polled the peers' registers (their state files). */
   onRegistersRead(): void;
-  /** Each iteration calls this before it applies the stop requests. */
+  /**
+   * Reads the job's stored requests. Each iteration calls this before it acts on a stop request.
+   */
   readRequests(): void;
   /** Advances the work, and publishes its status to the other masters. */
   step(): void;

@@ -55,6 +55,8 @@ export const agree = async (
 
 /**
  * The error for a failed exchange. If a peer's failure ended it, the error has that peer's code.
+ * Otherwise it has the code `otherwise`, except that a timeout is reported as E_SLOW instead of the
+ * generic E_CONTROL.
  */
 export const exchangeError = (
   result: { readonly error: string; readonly code?: string },

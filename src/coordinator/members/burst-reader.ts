@@ -60,10 +60,13 @@ const DIGEST_PART_BYTES = 32;
 type Read = (offset: number, length: number) => Promise<Uint8Array | null> | Uint8Array | null;
 type LineOutcome = 'advanced' | 'unchanged' | 'failed';
 
-/** The digest of the old frame in the line that is being polled. */
+/**
+ * The location and bytes of part of the digest of the old frame that the next write will replace.
+ */
 interface OldLine {
   readonly offset: number;
   readonly bytes: Uint8Array;
+  /** How many polls have found no new frame in this line. */
   readonly polls: number;
 }
 
@@ -72,6 +75,7 @@ export class BurstReader {
   private readonly clock: Pick<Clock, 'now'>;
   private readonly open: () => DirectFile;
   private opened: { readonly file: DirectFile; readonly atMs: number } | null = null;
+  /** The last frame that `observe` examined, with its RPC announcements as JSON. */
   private observed: { readonly frame: Frame; readonly calls: string } | null = null;
   private burst: { frames: number; lastAtMs: number; longestBytes: number } | null = null;
   private oldLine: OldLine | null = null;
@@ -112,7 +116,10 @@ export class BurstReader {
     if (this.burst !== null) this.burst.longestBytes = Math.max(this.burst.longestBytes, bytes);
   }
 
-  /** Polls with direct reads. Resolves to false if the caller must fall back to a normal poll. */
+  /**
+   * Polls with direct reads. Resolves to false if the caller must fall back to a normal poll. With
+   * `inPool`, the reads run in the thread pool instead of blocking this thread.
+   */
   async poll({ inPool }: { readonly inPool: boolean }): Promise<boolean> {
     const { register, clock } = this;
     const isQuick = clock.now() - register.polledAt < QUICK_POLL_MS;
@@ -125,6 +132,7 @@ export class BurstReader {
       return bytes;
     };
     let outcome = await this.readNextLine(read);
+    // A caller that polls rarely may be two frames behind, so check the other line too.
     if (outcome === 'advanced' && !isQuick) outcome = await this.readNextLine(read);
     if (outcome === 'failed') this.end();
     else register.polledAt = clock.now();

@@ -37,6 +37,8 @@ export class CandidatePolling {
     const { seen, heard } = reader;
     const payload = { seen, heard, client: probation.client } satisfies RendezvousMessage;
     const text = JSON.stringify(payload);
+    // One candidate, the gatherer, polls all the others. Once it has seen this one, the normal
+    // heartbeat interval is enough.
     const beatMs = reader.isGathered ? this.intervals.beatMs : this.longestPollMs(reader);
     const isBeatDue = clock.now() - this.writtenAtMs >= BEAT_DUE_SHARE * beatMs;
     if (text === this.writtenText && !isBeatDue) return;

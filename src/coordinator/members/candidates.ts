@@ -84,6 +84,9 @@ export class PastMembers {
     return this.next >= view.view;
   }
 
+  /**
+   * Records the members of one view. Returns null on success, or the reason that it is unreadable.
+   */
   private read({ directory }: ControlPorts, number: number): string | null {
     try {
       const opened = readRecordOnce(directory, layout.view(number), VIEW);
@@ -125,7 +128,8 @@ export class Candidates {
   }
 
   /**
-   * True shortly after a new candidate or a wake-up file was found, when a register is likely to change.
+   * True shortly after a new candidate or a wake-up file was found, when a register is likely to
+   * change.
    */
   get expectsNews(): boolean {
     return this.ports.clock.now() - this.newsAtMs < ANSWER_MS;
@@ -166,6 +170,7 @@ export class Candidates {
       this.known.set(roster.incarnation, null);
       return null;
     }
+    // `heard` lists the sequence numbers that the candidate echoes, one for each member.
     const { heard, client }: Record<string, unknown> = rendezvousMessageOf(frame) ?? {};
     const isAnswer = (answer: Record<string, unknown> | null): boolean =>
       answer?.['incarnation'] === this.own.current.incarnation &&

@@ -10,6 +10,7 @@ import type { OutageEvent } from '../../base/ports/outages.ts';
 export type MasterEvent =
   /** Some masters have not arrived yet, or a master of an earlier run may still be alive. */
   | { readonly kind: 'waiting'; readonly why: string }
+  /** This master has become a member of a view of `size` masters. */
   | {
       readonly kind: 'joined';
       readonly rank: number;
@@ -32,6 +33,10 @@ export type MasterEvent =
       readonly left: readonly string[];
       readonly evicted: readonly string[];
     }
+  /**
+   * The first lock proof in a view has passed. `verified`, `clients`, `generation` and `transcript`
+   * have the same meanings as in `RunSummary`.
+   */
   | {
       readonly kind: 'qualified';
       /** The kind of lock in use. */
@@ -42,6 +47,7 @@ export type MasterEvent =
       readonly transcript: string;
       readonly elapsedMs: number;
     }
+  /** A periodic repeat of the lock proof has passed. */
   | {
       readonly kind: 'renewed';
       readonly generation: string;
@@ -53,6 +59,7 @@ export type MasterEvent =
   | {
       readonly kind: 'renewals';
       readonly metrics: RenewalMetrics;
+      /** The number of invalid renewal requests that were ignored. */
       readonly quarantined: number;
       /**
        * True if the master's last proof failed. `metrics.generation` then identifies the failed
@@ -63,13 +70,19 @@ export type MasterEvent =
       readonly lastFailure: string;
     }
   | OutageEvent
+  /** An input was not added to the job. `text` gives the reason. */
   | { readonly kind: 'refused-input'; readonly name: string; readonly text: string }
-  /** Totals of all masters, emitted once all have scanned their inputs. */
+  /**
+   * How many inputs the masters found in total, and how many they added to the ledger. Emitted once
+   * all have scanned their inputs.
+   */
   | { readonly kind: 'imported'; readonly found: number; readonly added: number }
   /** Some finished items were run with a different command. */
   | {
       readonly kind: 'command-changed';
+      /** The number of such items. */
       readonly finished: number;
+      /** The command that they ran with. */
       readonly before: string;
       /** The programs and named files that were edited, if the command line itself is unchanged. */
       readonly edited?: readonly string[];
@@ -123,8 +136,10 @@ export type MasterEvent =
       readonly kind: 'attempt-failed';
       readonly item: string;
       readonly name: string | null;
+      /** The sequence number of the attempt's lease. */
       readonly token: number;
       readonly reason: string;
+      /** True if the item has now failed, and will not be retried. */
       readonly final: boolean;
     }
   /**
@@ -154,6 +169,7 @@ export type MasterEvent =
    * the running commands are terminated.
    */
   | { readonly kind: 'draining'; readonly why: string; readonly isImmediate?: true }
+  /** All masters have agreed that no work is left. */
   | { readonly kind: 'quiescent'; readonly elapsedMs: number };
 
 /**
@@ -251,7 +267,8 @@ export interface MasterOutcome {
   /** Rank in the view, or null if the master never joined one. */
   readonly rank: number | null;
   /**
-   * The master left on request or was evicted. One of the remaining masters reports how the job ends.
+   * The master left on request or was evicted. One of the remaining masters reports how the job
+   * ends.
    */
   readonly othersGoOn?: true;
   /**

@@ -74,7 +74,10 @@ const waitInForeground = (
   return wakeup.idle(Math.min(deadlineMs, now + pollMs), rank === 0 ? largeViewPollMs : 0);
 };
 
-/** Polls until there is a result or the deadline passes, and at least once. */
+/**
+ * Polls until there is a result or the deadline passes, and at least once. `prepare` runs before
+ * each poll.
+ */
 const pollUntil = async <T>(
   context: ExchangeContext,
   deadlineMs: number,
@@ -104,6 +107,11 @@ const pollUntil = async <T>(
 
 type Failed = Extract<ExchangeResult, { ok: false }>;
 
+/**
+ * The failed result if the exchange has been interrupted or a peer reports a failure; otherwise
+ * null. If `only` is given, a failure counts only if it is that rank's. `silent` marks a timeout or
+ * an interruption, neither of which shows that anything is broken.
+ */
 const failedPeer = (context: ExchangeContext, only?: number): Failed | null => {
   const why = context.interrupted?.() ?? null;
   if (why !== null) return { ok: false, error: why, silent: true };

@@ -34,6 +34,7 @@ export const largeViewPollMsOf = ({ view, rank, ports }: ViewMembership): number
  */
 const GONE_MS_MIN = 3_000;
 
+/** The silence after which a master whose process has disappeared counts as lost. */
 const goneMs = (memberTtlMs: number): number =>
   Math.max(GONE_MS_MIN, 1.5 * memberIntervalsFor(memberTtlMs, false).beatMs + 1_000);
 
@@ -69,8 +70,9 @@ export class PollBackoff {
   private wasExpecting = false;
 
   /**
-   * Records a poll. `observed` is a serialization of all observed state. Returns true if it changed
-   * after a long quiet period.
+   * Records a poll. `observed` is a serialization of all observed state. `isExpecting` means that
+   * the caller expects a change soon; the backoff is reset when it becomes true. Returns true if
+   * the state changed after a long quiet period.
    */
   note(now: number, observed: string, isExpecting: boolean): boolean {
     const beganExpecting = isExpecting && !this.wasExpecting;

@@ -8,6 +8,7 @@ import type { SharedPath } from '../../base/ports/directory.ts';
 import { layout } from '../../base/records/layout.ts';
 
 export interface Invitation {
+  /** The joiner's incarnation (the random id of its process). */
   readonly candidate: string;
   /**
    * The id of this probation. It is part of the names of the probation's other files: its lock

@@ -10,7 +10,10 @@ export class LockChoice {
   preference: LockOption;
   /** The lock type currently in use. */
   kind: LockKind;
-  /** The lock type that was probed at startup. */
+  /**
+   * The lock type that was probed at startup. A probe is a local test that the file system supports
+   * the type.
+   */
   readonly probedFirst: LockKind;
   /** The results of successful later probes of other lock types. */
   readonly probedLater = new Map<LockKind, Capability>();

@@ -61,11 +61,14 @@ export interface ViewMembership {
   readonly options: MembershipOptions;
   readonly ports: ControlPorts;
   readonly control: MemberControl;
+  /** This master's random id, which changes if it rejoins. */
   readonly incarnation: string;
+  /** The writer of this master's register, the file in which it publishes its state. */
   readonly own: OwnRegister;
   readonly peers: Peers;
   readonly view: View;
   readonly rank: number;
+  /** True if the job existed before this run. */
   readonly resumed: boolean;
   /**
    * This master's client identity and the results of its local file system probes, which it
@@ -140,6 +143,10 @@ export const shutdownStep = async (
   }
 };
 
+/**
+ * Reports this master's failure to its peers through its register. `failedGeneration` identifies
+ * the lock proof that failed, if one did.
+ */
 export const publishFailure = (
   own: OwnRegister,
   { code, message }: FlockstepError,

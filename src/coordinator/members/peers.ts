@@ -74,14 +74,21 @@ export class PeerRegister {
   private readonly clock: Clock;
   private bytes: Uint8Array | null = null;
   private readonly lines: [LineReading, LineReading] = [BLANK, BLANK];
+  /** How many times a newer frame has been accepted. */
   private moves = 0;
   private readonly watchedFromMs: number;
+  /**
+   * The extra time given after an outage. It ends at `untilMs`, or earlier if the count of accepted
+   * frames reaches the target stored here.
+   */
   private reconnection = { untilMs: Number.NEGATIVE_INFINITY, moves: 0 };
   private damagedSinceMs: number | null = null;
+  /** Why the register file has no valid line, or null if it has one. */
   private damage: string | null = null;
   private readInPlaceAtMs = Number.NEGATIVE_INFINITY;
   /** Bytes prefetched for the next poll (parallel-reads.ts). */
   private prefetched: { readonly bytes: Uint8Array; readonly beganMs: number } | null = null;
+  /** Tolerates read errors for a limited time. */
   private readonly polledRead: PolledRead;
   /** When a read last failed. The register may have advanced unseen until then. */
   private readFailedAtMs = Number.NEGATIVE_INFINITY;
@@ -231,8 +238,8 @@ export class PeerRegister {
   }
 
   /**
-   * Records a frame if it is newer than the known one. Returns false if it belongs to another
-   * master.
+   * Records a frame if it is newer than the known one. `way` is the write mode through which it was
+   * read. Returns false if the frame belongs to another master.
    */
   accept(way: SingleWriteMode, frame: Frame): boolean {
     if (frame.incarnation !== this.incarnation) return false;
@@ -311,7 +318,12 @@ export class PeerRegister {
 export type PeerFailure = NonNullable<Frame['failure']> & { readonly rank: number };
 
 interface PollOptions {
+  /**
+   * How long root must be silent before the other members are polled. They are then polled four
+   * times per such period.
+   */
   readonly silentMs: number;
+  /** Polls the other members even if root is not silent. Ignored in a large view. */
   readonly all: boolean;
 }
 
@@ -327,10 +339,12 @@ export class Peers {
   private readonly byIncarnation: ReadonlyMap<string, PeerRegister>;
   /** The members ranked just before this one, excluding root. */
   private readonly predecessors: readonly PeerRegister[];
+  /** When this master started polling its predecessors, or null while it is not polling them. */
   private predecessorsSinceMs: number | null = null;
   private readonly view: number | null;
   /** When this non-root master started polling all members. Null while it polls only root. */
   private allSinceMs: number | null = null;
+  /** When members other than root were last polled. */
   private allAtMs = Number.NEGATIVE_INFINITY;
 
   /** If `view` is given, `frame` hides frames written in any other view [P-176]. */
@@ -390,7 +404,7 @@ export class Peers {
     return ranks;
   }
 
-  /** The registers that the next poll will read. */
+  /** The registers that the next poll will read. `silentMs` is as in `PollOptions`. */
   due(now: number, silentMs: number): readonly PeerRegister[] {
     const isAll = this.allSinceMs !== null && now - this.allAtMs >= silentMs / 4;
     return isAll ? [...this.registers.values()] : this.followed;

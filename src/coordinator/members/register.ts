@@ -66,6 +66,7 @@ interface RegisterOptions {
   readonly clock: Pick<Clock, 'now'>;
   readonly memberTtlMs: number;
   readonly writer: RegisterWriter;
+  /** The maximum size of a frame in bytes: the length of each of the file's two lines. */
   readonly capacity: number;
   /** The part of the capacity that is reserved for calls. */
   readonly callRoomBytes?: number;
@@ -107,6 +108,7 @@ export class OwnRegister {
    * address at which this master sends and receives calls) has one.
    */
   private readonly announcers = new Map<string, CallAnnouncer>();
+  /** A reusable buffer into which each frame is encoded. */
   private readonly line: Buffer;
   /** When the last successful write began, on this master's clock. */
   private writtenAtMs: number;
@@ -195,6 +197,7 @@ export class OwnRegister {
     this.flush();
   }
 
+  /** Schedules a heartbeat, which also announces the write mode chosen for the next frames. */
   beat(): void {
     this.update({ heartbeat: this.state.heartbeat + 1, carrier: this.nextWriteMode() });
   }
@@ -267,6 +270,7 @@ export class OwnRegister {
     // the frames in between went only to frame files, this may require skipping a sequence number.
     const isSameLine = goesInPlace && (this.sequence + 1 - this.inPlace.sequence) % 2 === 0;
     const sequence = this.sequence + (isSameLine ? 2 : 1);
+    // If the frame does not fit, drop progressively more of its content.
     const line =
       this.encodeWithCalls(this.state, sequence) ??
       this.encodeWithCalls(withoutWorkStatus(this.state), sequence) ??
@@ -313,6 +317,7 @@ export class OwnRegister {
     if (this.isFailing(silentMs)) this.options.onError(withRetryTime(error, silentMs));
   }
 
+  /** Whether writes have been failing so often and for so long that this master must give up. */
   private isFailing(lastedMs: number): boolean {
     const { memberTtlMs } = this.options;
     return lastsTooLong({ failures: this.failures, lastedMs, memberTtlMs });
@@ -394,6 +399,7 @@ export class OwnRegister {
   }
 }
 
+/** Omits `work.shown`, the details that only status displays need. */
 const withoutWorkStatus = (state: FrameState): FrameState => {
   if (state.work?.shown === undefined) return state;
   const { shown: _, ...work } = state.work;

@@ -41,6 +41,7 @@ export interface Joined {
   readonly reconnectMs: number;
 }
 
+/** Writes this master's register and its roster record. Returns the record as stored. */
 const announce = async (context: RendezvousContext): Promise<Roster> => {
   const { directory, roster, own } = context;
   // Use `beat`, so that the register's very first write announces its write mode: whether later
@@ -53,6 +54,8 @@ const announce = async (context: RendezvousContext): Promise<Roster> => {
   // The write is durable, because an empty record left by a crash would block later masters with
   // this run id.
   await directory.createOnce(layout.rosterRecord(roster.run, roster.incarnation), bytes);
+  // In a large run, the others poll only rank 0. Its wake-up file lets them identify it from the
+  // directory listing alone [P-190].
   if (roster.rank === 0 && roster.size > MASTERS_INLINE_MAX)
     await wakeRoot(directory, roster.run, roster.incarnation);
   return JSON.parse(Buffer.from(bytes).toString('utf8')) as Roster;
@@ -70,6 +73,8 @@ const propose = async (
   const { directory, roster, random } = context;
   const wanted = roster.epoch === '' ? random.hex(32) : roster.epoch;
   const epoch = previous?.epoch ?? wanted;
+  // `retirement` is the view with which `gc` ended the last job. Its epoch cannot be reused until
+  // `gc` has removed that job.
   if (epoch === retirement?.epoch && directory.listFresh(layout.state(epoch))?.includes('job.json'))
     throw new FlockstepError(
       'E_IN_USE',
@@ -153,6 +158,7 @@ export const rendezvous = async (given: RendezvousContext): Promise<Joined> => {
     }
     const rank = latest && rankIn(latest, own.current.incarnation);
     if (latest !== null && rank !== null) {
+      // Rank 0 of the first view of a run cleans up after the previous run.
       const isFounder = rank === 0 && latest.cause.kind === 'founded';
       if (isFounder && previous !== null) await sweepPrevious(directory, previous, reader);
       const resumed = latest.previous !== '';

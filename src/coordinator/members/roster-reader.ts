@@ -8,6 +8,9 @@
  * that it is alive by answering it: it lists that master's incarnation in its own register. To
  * limit I/O, one candidate, the gatherer, polls all the others, while they mostly poll only the
  * gatherer. A run or view is large if it has more than `MASTERS_INLINE_MAX` masters.
+ *
+ * A candidate's record says what it `wants`: to 'found' (start) a run together with the other
+ * candidates, or to 'join' a run in progress.
  */
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { isUnknownFormat } from '../../base/records/envelope.ts';
@@ -96,9 +99,14 @@ export interface RendezvousContext extends ControlPorts {
   readonly beforeFounding: (latest: View | null) => Promise<void>;
   /** The kind of lock that a view uses, or null while that is unknown. */
   readonly lockOf: (view: View) => LockKind | null;
+  /** True if this master has been asked to stop. */
   readonly stopped: () => boolean;
   /** Called on each poll while the master waits, before `stopped` is checked. */
   readonly onTurn: () => Promise<void>;
+  /**
+   * Called before this master proposes the first view of a run. If it returns false, the master
+   * exits as if asked to stop.
+   */
   readonly mayFound?: (() => boolean) | undefined;
   /** Called when the reason for waiting changes. */
   readonly onWait: (why: string) => void;
@@ -106,6 +114,7 @@ export interface RendezvousContext extends ControlPorts {
 
 /** The `phase` label of the message in which a candidate lists the masters that it has seen. */
 export const SEEN_PHASE = 'rendezvous';
+/** A placeholder for the proof token in a rendezvous message, which belongs to no lock proof. */
 export const NO_TOKEN = '0'.repeat(64);
 /**
  * The maximum number of incarnations that a candidate lists as seen, so that the list fits in its
@@ -125,6 +134,7 @@ export interface RendezvousMessage {
   readonly seen: readonly string[];
   /** Members of the latest view, each with the last sequence number read [P-177]. */
   readonly heard: readonly { readonly incarnation: string; readonly sequence: number }[];
+  /** The candidate's file system client; see `CandidateProbation.client`. */
   readonly client: string;
 }
 
@@ -174,6 +184,7 @@ export class RosterReader {
   retirement: View | null = null;
   private readonly context: RendezvousContext;
   private readonly waiting: RecordWaitOptions;
+  /** This candidate's own roster record. */
   private readonly self: Roster;
   private readonly rosters = new Map<string, Roster>();
   private readonly registers = new Map<string, PeerRegister>();
@@ -261,6 +272,7 @@ export class RosterReader {
     return incarnations.flatMap((incarnation) => this.registers.get(incarnation) ?? []);
   }
 
+  /** Whether the candidate `incarnation` lists `other`, by default this master, as seen. */
   private hasAnswered(incarnation: string, other = this.self.incarnation): boolean {
     return hasSeen(this.registers.get(incarnation)?.frame ?? null, other);
   }
@@ -301,9 +313,10 @@ export class RosterReader {
   }
 
   /**
-   * The registers to poll. A master joining a large view polls other members only while root is
-   * silent. In a small run, each candidate polls the others until they have answered it, so that it
-   * can report missing masters and mismatched options.
+   * The registers to poll. If another candidate may be the gatherer, these are its register and the
+   * members'. In a small run, they also include the candidates that have not answered yet, so that
+   * this one can report missing masters and mismatched options. A master joining a large view polls
+   * only root, unless root is silent. In all other cases, every known register is polled.
    */
   private get due(): PeerRegister[] {
     if (this.gatherers.length > 0) {
@@ -367,6 +380,7 @@ export class RosterReader {
       (register) =>
         this.rosters.has(register.incarnation) && register.frame?.lifecycle === 'joining',
     );
+    // If the list must be cut, keep the gatherer first, then candidates that show signs of life.
     const priorityOf = ({ incarnation, hasMoved }: PeerRegister): number =>
       this.gatherers.at(-1) === incarnation ? 2 : Number(hasMoved || this.hasAnswered(incarnation));
     return known
@@ -410,6 +424,10 @@ export class RosterReader {
     [this.previous, this.retirement] = isRetirement(view) ? [null, view] : [view, null];
   }
 
+  /**
+   * The members of a view whose registers this candidate reads: all of them, or only the lowest
+   * ranks if another candidate is the gatherer of a large run.
+   */
   private watchedOf({ members }: View): readonly Member[] {
     return this.isFollowing ? members.slice(0, ANSWERED_MAX) : members;
   }
@@ -431,6 +449,7 @@ export class RosterReader {
   private async readRoster(): Promise<void> {
     const { directory, roster } = this.context;
     const names = directory.listFresh(layout.roster(roster.run)) ?? [];
+    // In a large run with preassigned ranks, rank 0 identifies itself with a wake-up file.
     const waking = new Set(names.filter(isWakeupFile).map(incarnationOfWakeup));
     this.invitations = invitationsIn(names);
     this.announced = names.length - this.invitations.length;
@@ -554,6 +573,7 @@ export class RosterReader {
     return candidates.map((each) => (added.has(idOf(each)) ? { ...each, live: true } : each));
   }
 
+  /** The latest view and the observed state of its members, or null if there is no view. */
   private seenOfPrevious(): RendezvousSnapshot['previous'] {
     const view = this.previous;
     return view && { view, members: this.watchedOf(view).map((member) => this.state(member)) };

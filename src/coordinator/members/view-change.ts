@@ -52,6 +52,7 @@ const COOLDOWN_MS_MAX = 10_000;
  * and would stall the new view's proof [P-191].
  */
 const MISSED_BEATS = 2;
+/** The shortest silence that counts as `MISSED_BEATS` missed heartbeats. */
 const SUSPECT_MS_MIN = 1_500;
 /**
  * When root is gone, a member delays its proposal by this fraction of the TTL for each live member
@@ -105,13 +106,17 @@ export interface ViewChangeContext {
 export class ViewChange {
   private readonly context: ViewChangeContext;
   private readonly candidates: Candidates;
+  /** The digest of this master's renewal options, which a candidate's must match. */
   private readonly timing: string;
+  /** When this master first found that it should propose a change; null if none is needed. */
   private sinceMs: number | null = null;
+  /** When the first waiting candidate became ready to be admitted; null if none is. */
   private joinSinceMs: number | null = null;
   private hasProbations = false;
   /** How many members have asked to leave, and when the last one was seen. */
   private leavers = { count: 0, atMs: Number.NEGATIVE_INFINITY };
   private suspendedSinceMs: number | null = null;
+  /** When this view began to prove the lock and open the job. */
   private readonly openedFromMs: number;
   /** The time at which this view became ready to admit candidates. */
   private openSinceMs: number | null = null;
@@ -223,6 +228,7 @@ export class ViewChange {
     return peers.isLargeView && this.hasProbations && mayWait;
   }
 
+  /** The registers of the other members that have neither exited nor been lost. */
   private staying(members: readonly MemberStatus[]): PeerRegister[] {
     const { peers } = this.context.membership;
     return members
@@ -287,6 +293,10 @@ export class ViewChange {
     return frame.view === view.view && frame.work?.active === 0 ? 'leaving' : 'settling';
   }
 
+  /**
+   * Polls the candidates, starts the probations that they need, and returns those to admit now.
+   * Only root admits candidates.
+   */
   private async joiners(
     now: number,
     members: readonly MemberStatus[],

@@ -41,6 +41,7 @@ export class ViewMonitor {
   private readonly membership: ViewMembership;
   private readonly change: ViewChange | null;
   private listedAtMs = Number.NEGATIVE_INFINITY;
+  /** This and `aborts` tolerate errors in listing their directories for a limited time. */
   private readonly views: PolledRead;
   private readonly aborts: PolledRead;
 

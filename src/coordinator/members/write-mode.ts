@@ -28,12 +28,14 @@ export class WriteModeControl implements WriteModeMonitor {
   private readonly readsQuickly: () => boolean;
   private isCompared: boolean;
   private readonly measurements = new Map<string, WriteModeMeasurement>();
+  /** The number of members on other file system clients, or null until that is known. */
   private elsewhere: number | null = null;
   private peers: Peers | null = null;
 
   constructor(parts: {
     readonly clock: Pick<Clock, 'now'>;
     readonly option: CarrierOption;
+    /** True if rereading a register needs no round trip to a server. */
     readonly readsQuickly: () => boolean;
     /**
      * Whether this master takes part in comparing the write modes. With many members, only the
@@ -78,6 +80,7 @@ export class WriteModeControl implements WriteModeMonitor {
    */
   next(): Frame['carrier'] {
     const { peers, elsewhere, option } = this;
+    // The peers that this master reads are also the ones that read its register.
     const readers = (peers?.followed ?? []).slice(0, MASTERS_INLINE_MAX);
     const measurements =
       peers === null

@@ -32,6 +32,10 @@ export class DelayStore {
     this.#view = view;
   }
 
+  /**
+   * Stores one proof's delays, together with the renewal deadline and polling interval that
+   * applied, and removes the oldest files beyond the retention limit.
+   */
   async store(
     { generation, delays }: ProofResult,
     { renewalDeadlineMs, pollMs }: Pick<ProofDelays, 'renewalDeadlineMs' | 'pollMs'>,

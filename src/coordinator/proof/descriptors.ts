@@ -94,16 +94,21 @@ interface DescriptorSources extends Pick<ControlPorts, 'locks' | 'clock'> {
   /** The deadline of the proof, on the monotonic clock. */
   readonly deadlineMs: number;
   readonly epoch: string;
+  /**
+   * The view number, or the label of a joiner's trial proof. It is part of the lock files' names.
+   */
   readonly view: number | string;
   readonly directory: Pick<SharedDirectory, 'listFresh'>;
 }
 
 export class ProofDescriptors {
-  /** Applies the deadline of local operations. */
+  /** Runs a local operation, and fails it if it has not finished by the deadline. */
   readonly bounded: Bounded;
   readonly #sources: DescriptorSources;
   readonly #proved: ProvedFiles;
+  /** The content that every lock file must have. */
   readonly #record: Uint8Array;
+  /** The deadline for local operations, shortly before the proof's own. */
   readonly #untilMs: number;
   readonly #open = new Set<Closable>();
   #isOver = false;
@@ -168,9 +173,9 @@ export class ProofDescriptors {
   }
 
   /**
-   * Opens a lock file by name, and checks that it is the same file as before. Its content is
-   * verified on the first open in a view, and when a holder reopens it at the end of a proof
-   * (`isAgain`) [P-44].
+   * Opens lock file number `file` in the directory `anchor`, and checks that it is the same file as
+   * before. Its content is verified on the first open in a view, and when a holder reopens it at
+   * the end of a proof (`isAgain`) [P-44].
    */
   async openLock(anchor: DirectoryAnchor, file: number, isAgain = false): Promise<LockDescriptor> {
     const { epoch, view } = this.#sources;
@@ -201,6 +206,7 @@ export class ProofDescriptors {
     );
     if (Buffer.compare(content, this.#record) === 0) return descriptor;
     await this.close(descriptor);
+    // A prefix of the expected content may only mean that the rest is not visible yet.
     const isPrefix = Buffer.compare(content, this.#record.subarray(0, content.length)) === 0;
     throw new FlockstepError('E_LOCK', LOCK_FAILURES.record, { details: { tooEarly: isPrefix } });
   }

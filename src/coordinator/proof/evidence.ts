@@ -59,6 +59,10 @@ export const exchangeFacts = async (
 
 export class EvidenceStore {
   readonly #directory: SharedDirectory;
+  /**
+   * The details that are the same in every record: the job, the view, the writing master and the
+   * host descriptions.
+   */
   readonly #about: Pick<EvidenceSources, 'epoch' | 'view' | 'writer' | 'facts'>;
   /**
    * The stored records in order, or null until the directory has been listed. The first is never
@@ -75,8 +79,9 @@ export class EvidenceStore {
   }
 
   /**
-   * Stores the record of one proof. Returns 'exists' if another master stored it first, in which
-   * case that record stays. Throws on an I/O error.
+   * Stores the record of one proof, with an optional measurement of how quickly writes become
+   * visible to other clients. Returns 'exists' if another master stored it first, in which case
+   * that record stays. Throws on an I/O error.
    */
   async store(
     result: ProofResult,

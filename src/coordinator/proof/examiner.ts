@@ -38,12 +38,16 @@ export class ProbationExaminer implements ProbationReviewer {
   private readonly fatal: (error: unknown) => void;
   private readonly provedClients: Set<string>;
   private readonly failedClients = new Set<string>();
-  /** This map and `notBeforeMs` are keyed by the candidate's id. */
+  /** The probations in progress, keyed by candidate id. */
   private readonly running = new Map<string, Promise<void>>();
+  /** The earliest time of each candidate's next probation, keyed by candidate id. */
   private readonly notBeforeMs = new Map<string, number>();
   private readonly stop = new AbortController();
 
-  /** `members` lists the participants of the view's first proof. */
+  /**
+   * `members` lists the participants of the view's first proof. `fatal` receives unexpected errors,
+   * such as programming errors, from the probations that run in the background.
+   */
   constructor(
     membership: ViewMembership,
     members: readonly ProofMember[],

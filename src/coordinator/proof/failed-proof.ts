@@ -44,12 +44,17 @@ export const diagnoseFailedProof = async (
     peers.get(rank).silentForMs(now) >= options.memberTtlMs / 3;
   const peerFailure = peers.failure(counts);
   const hasPeerFailed = peerFailure !== null && peerFailure.code !== 'E_SLOW';
+  // A timeout is blamed on slowness only if nothing else explains it: this master's local probes
+  // set no error code, no peer reports a failure, and every polled peer is still sending
+  // heartbeats.
   if (isTimeout && observation.localCode === undefined && !hasPeerFailed && !polled.some(isSilent))
     return slowProofError(result, options.clusterTimeoutMs);
   const isFirst = view.cause.kind === 'founded';
   const atStart = failure.kind === 'task-limit' ? 'E_LIMIT' : 'E_NOT_QUALIFIED';
   const failed: ErrorCode = isFirst ? atStart : 'E_CONTROL';
   const otherwise = failure.kind === 'full-disk' ? 'E_NO_SPACE' : failed;
+  // Prefer the most specific code: this master's own, then a peer's, then one derived from the
+  // proof.
   const code = observation.localCode ?? (hasPeerFailed ? peerFailure.code : otherwise);
   const where = isFirst ? '' : 'proving the lock again failed: ';
   const text =

@@ -36,6 +36,10 @@ const LOCAL_ERROR_CHARACTERS_MAX = 400;
 
 type ProbePorts = Pick<ControlPorts, 'probes' | 'roots' | 'identity' | 'locks' | 'directory'>;
 
+/**
+ * Tests on this host alone whether the file system supports a lock type, and collects this master's
+ * client identity.
+ */
 const probe = (ports: ProbePorts, kind: LockKind): Promise<LocalObservation> => {
   const isOffered = (ports.locks.kinds ?? ['flock']).includes(kind);
   const probes = (): Promise<string> =>
@@ -64,6 +68,7 @@ export const readLockKindOfView = (directory: SharedDirectory, view: View): Lock
   }
 };
 
+/** A master's choice of lock type, and the results of its local probes at startup. */
 export interface LocalLock {
   readonly lock: LockChoice;
   readonly observation: LocalObservation;

@@ -34,6 +34,7 @@ export const lockError = (text: string): FlockstepError => new FlockstepError('E
 export class ProofNames {
   readonly #sources: NameSources;
   readonly #bounded: Bounded;
+  /** The content of each created file, up to its creator's rank. */
   readonly #prefix: string;
   readonly #created = new Set<SharedPath>();
   #winner: number | null = null;

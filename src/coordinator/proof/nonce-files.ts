@@ -81,6 +81,7 @@ export class NonceFiles {
   readonly #sweeps: boolean;
   /** This master's nonce file; null before `open` and after `close`. */
   #own: { readonly name: string; readonly writer: RegisterWriter } | null = null;
+  /** The nonce whose `fresh-name` file has not been removed yet, or null. */
   #fresh: string | null = null;
   #sequence = 0;
   #closed = false;
@@ -155,7 +156,7 @@ export class NonceFiles {
     await this.#directory.remove(this.#freshPath(nonce));
   }
 
-  /** Lists the existing nonce and proof files. Returns nothing if `sweeps` is false. */
+  /** Lists the files that `sweep` may remove. Returns an empty list if `sweeps` is false. */
   list(): string[] {
     const names = this.#sweeps ? this.#directory.listFresh(this.#root) : null;
     return (names ?? []).filter((name) => OWN_NAME.test(name));
@@ -216,6 +217,7 @@ export class NonceFiles {
     return opened.value.nonce === nonce ? null : 'content is foreign';
   }
 
+  /** Runs a read, and returns an ordinary error as text instead of throwing it. */
   #contained(read: () => string | null): string | null {
     try {
       return read();

@@ -42,6 +42,7 @@ export interface ProbationSide extends Pick<
   ViewMembership,
   'options' | 'ports' | 'observation' | 'lock' | 'own'
 > {
+  /** This side's rank in the two-master proof. Root is the examiner. */
   readonly rank: typeof CANDIDATE | typeof EXAMINER;
   readonly invitation: Invitation;
   readonly view: View;

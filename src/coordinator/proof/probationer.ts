@@ -23,7 +23,9 @@ interface Running {
 }
 
 export class Probationer implements CandidateProbation {
+  /** True while root is running a probation for any joiner, which pauses the join timeout. */
   isAwaited = false;
+  /** Why the last probation was inconclusive, or null. */
   trouble: string | null = null;
   private readonly context: Context;
   private readonly startedIds = new Set<string>();
@@ -44,6 +46,10 @@ export class Probationer implements CandidateProbation {
     return localError === '' ? (identity?.client ?? '') : '';
   }
 
+  /**
+   * Starts a probation for a new invitation. Cancels the running one if root has withdrawn or
+   * replaced its invitation. Throws once a probation has rejected this joiner.
+   */
   follow(view: View | null, invitations: readonly Invitation[]): void {
     if (this.refusal !== null) throw new FlockstepError('E_NOT_QUALIFIED', this.refusal);
     const ofView = invitations.filter((each) => each.view === view?.view);

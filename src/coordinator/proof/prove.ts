@@ -65,6 +65,7 @@ export interface ProofInput extends ProofSources {
    * The directories that were probed at startup. The proof checks that they have not been replaced.
    */
   readonly roots: readonly RootObserver[];
+  /** Called once the masters have exchanged valid client identities, before any lock is tested. */
   readonly admitted?: (members: readonly ProofMember[]) => void;
   /** Receives a debug message for each phase that all masters pass. */
   readonly log?: Log;
@@ -130,6 +131,7 @@ class ProofRun {
     const { progress } = admitted;
     const { topology } = progress;
     this.#input.admitted?.(topology.members);
+    // Each client has one representative. A single client cannot test the server.
     if (topology.representatives.length < 2) return unverifiedResult(this.#facts(), topology);
     this.#logPassed(MEMBERSHIP, progress);
     return this.#prove(progress);
@@ -203,6 +205,7 @@ class ProofRun {
   async #commit(progress: ProofProgress): Promise<ProofResult> {
     const failed = (error: string): ProofResult => this.#failedAt(progress, error);
     const { rank, epoch, generation, clock, observation, lock } = this.#input;
+    // `ways` lists the read methods by which the readers saw the holders' writes.
     const { topology, counts, ways } = progress;
     const localStartMs = clock.now();
     const holders = holdersIn(progress);
@@ -236,6 +239,10 @@ class ProofRun {
     );
   }
 
+  /**
+   * Exchanges a phase's messages and records its duration. `localStartMs` is when this master began
+   * its own part of the phase.
+   */
   async #exchange(phase: string, message: object, localStartMs: number): Promise<ExchangeResult> {
     const { clock, exchange } = this.#input;
     const sentMs = clock.now();

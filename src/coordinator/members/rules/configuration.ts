@@ -22,6 +22,7 @@ const OPTIONS = [
   '--renew',
   'the options for retries and memory',
 ] as const;
+/** The options that `timingDigest` covers, in the order in which they appear in it. */
 const TIMING = ['--renew-interval', '--renew-jitter', '--renew-whole'];
 const DIGEST_DIGITS = 64;
 
@@ -34,7 +35,7 @@ const digestOf = (options: readonly string[], values: readonly unknown[]): strin
     .join('')
     .padEnd(DIGEST_DIGITS, '0');
 
-/** An option that is left out counts as null. */
+/** The digest of the values of `OPTIONS`. An option that is left out counts as null. */
 export const sharedOptionsDigest = (
   values: Partial<Record<(typeof OPTIONS)[number], unknown>>,
 ): string =>
@@ -51,6 +52,10 @@ export const timingDigest = (timing: {
 }): string =>
   digestOf(TIMING, [timing.renewIntervalMs, timing.renewJitter, timing.renewWhole === true]);
 
+/**
+ * A master's two digests: `configuration` from `sharedOptionsDigest`, and `timing` from
+ * `timingDigest`.
+ */
 interface Agreement {
   readonly configuration: string;
   readonly timing: string;

@@ -22,12 +22,19 @@ export const contributionOf = (frame: Frame | null, key: PhaseKey): object | nul
   return contribution.payload;
 };
 
+/**
+ * Root's decision: the collected messages in rank order (`records`), the digest of a file that
+ * holds them because they do not fit in a frame (`file`), or an error (`failed`).
+ */
 export type ExchangeDecision =
   | { readonly kind: 'records'; readonly records: readonly object[] }
   | { readonly kind: 'file'; readonly digest: string }
   | { readonly kind: 'failed'; readonly error: string };
 
-/** Root's decision for this phase, or null if it has not decided yet. */
+/**
+ * Root's decision for this phase, or null if it has not decided yet. `frame` is root's, and `size`
+ * is the number of masters.
+ */
 export const decisionOf = (
   frame: Frame | null,
   key: PhaseKey,
@@ -37,6 +44,7 @@ export const decisionOf = (
   if (decision?.token !== key.token) return null;
   if (decision.phase === key.phase)
     return decision.ok ? recordsOf(decision, size) : { kind: 'failed', error: decision.error };
+  // If a later phase has failed, its decision repeats the previous one for slow readers.
   const earlier = decision.earlier.find(({ phase }) => phase === key.phase);
   return earlier === undefined ? null : recordsOf(earlier, size);
 };

@@ -19,7 +19,9 @@ export interface MemberIntervals {
  */
 const BEAT_SHARE = 1 / 8;
 export const BEAT_MS_MAX = 5_000;
+/** The longest polling interval, as a fraction of the heartbeat interval. */
 const POLL_SHARE = 2 / 3;
+/** A waiting master's polling interval, as a fraction of the time that it has waited so far. */
 const WAIT_SHARE = 1 / 8;
 /**
  * The initial polling interval while all workers are busy, when updates matter only for progress

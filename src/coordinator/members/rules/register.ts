@@ -74,7 +74,10 @@ const headOf = (frame: FrameState & Partial<Frame>): string => {
   return head;
 };
 
-/** The canonical text of a frame without its digest. `calls` is canonical text too. */
+/**
+ * The canonical text of a frame without its digest. `calls` is the canonical JSON of the frame's
+ * `calls` field.
+ */
 export const canonicalFrameText = (state: FrameState, sequence: number, calls: string): string =>
   `${headOf(state)}"calls":${calls},"sequence":${sequence}}`;
 

@@ -30,10 +30,15 @@ export interface RendezvousCandidate {
 
 export interface PreviousMember {
   readonly member: Member;
+  /**
+   * 'unknown' until the member has been seen to write ('alive'), or has exited or timed out
+   * ('gone').
+   */
   readonly state: 'unknown' | 'alive' | 'gone';
 }
 
 export interface RendezvousSnapshot {
+  /** The observer's own roster record. */
   readonly self: Roster;
   /** All candidates of this run, including the observer, which is always live. */
   readonly candidates: readonly RendezvousCandidate[];
@@ -70,7 +75,8 @@ export type RendezvousDecision =
 
 /**
  * Whether this candidate polls only rank 0. In a large run with preassigned ranks, only rank 0
- * reads all candidates, which avoids a quadratic number of reads [P-190].
+ * reads all candidates, which avoids a quadratic number of reads [P-190]. `wants` is 'found' for a
+ * candidate that is starting a run, as opposed to joining one.
  */
 export const followsRankZero = ({ rank, size, wants }: Roster): boolean =>
   wants === 'found' && rank !== null && rank !== 0 && size > MASTERS_INLINE_MAX;
@@ -85,8 +91,8 @@ const describeCandidate = (roster: Roster): string =>
   `${roster.rank === null ? 'a master' : `rank ${roster.rank}`} (host ${roster.host}, pid ${roster.pid})`;
 
 /**
- * Waits for a previous member to time out. A killed master cannot report its exit, so only the TTL
- * reveals it.
+ * The decision to wait for a previous member to time out. A killed master cannot report its exit,
+ * so only the TTL reveals it.
  */
 const awaitEnd = ({ member }: PreviousMember, { run }: View): RendezvousDecision => ({
   kind: 'wait',

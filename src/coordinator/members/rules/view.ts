@@ -9,6 +9,7 @@ import type { Roster, View } from '../../../base/records/record-kinds.ts';
 export type ViewBody = Omit<View, 'digest'>;
 export type Member = View['members'][number];
 
+/** Builds a member from `roster`, the record with which a master announced itself. */
 export const memberOf = (roster: Roster, rank: number): Member => ({
   rank,
   incarnation: roster.incarnation,

@@ -17,7 +17,10 @@ import type { Frame } from '../../../base/records/record-kinds.ts';
 
 /** The write mode that a writer announces for its subsequent frames. */
 export type WriteMode = Frame['carrier']['uses'];
-/** A reader's report: its preferred write mode, 'either' or 'unknown'. */
+/**
+ * A reader's report: its preferred write mode, 'either' if neither mode was late, or 'unknown' if
+ * the comparison has not finished.
+ */
 export type WriteModeReport = Frame['carrier']['sees'];
 export type SingleWriteMode = 'in-place' | 'fresh-name';
 export const CARRIER_OPTIONS = ['auto', 'in-place', 'fresh-name', 'both'] as const;
@@ -35,6 +38,7 @@ export const COMPARISON_WINDOW_MS = 1_000;
 /** The minimum number of frames that a comparison must see in both modes. */
 export const COMPARISON_FRAMES = 4;
 
+/** How late one writer's frames become visible in one write mode. */
 interface ModeDelay {
   /** The highest sequence number seen in this mode. */
   readonly shown: number;
@@ -86,13 +90,18 @@ export const NO_MEASUREMENT: WriteModeMeasurement = {
 
 /** One read in one mode: when it started and ended, and the frame that it found. */
 export interface WriteModeRead {
+  /** The write mode whose files were read. */
   readonly way: SingleWriteMode;
   readonly beganMs: number;
   readonly endedMs: number;
   readonly sequence: number;
+  /** The write mode that the frame announces. */
   readonly uses: WriteMode;
 }
 
+/**
+ * Updates a mode's delays after a read in that mode, which either found the due frame or missed it.
+ */
 const afterRead = (measurement: ModeDelay, { beganMs, sequence }: WriteModeRead): ModeDelay => {
   const shown = Math.max(measurement.shown, sequence);
   if (measurement.due === 0) return { ...measurement, shown };
@@ -142,6 +151,7 @@ export const recordRead = (
   return compared({ ...measurement, inPlace, freshName, lastInPlace: sequence }, endedMs);
 };
 
+/** Advances the comparison if a new frame has now been seen in both modes. */
 const compared = (measurement: WriteModeMeasurement, now: number): WriteModeMeasurement => {
   const both = Math.min(measurement.inPlace.shown, measurement.freshName.shown);
   if (both <= measurement.comparedTo) return measurement;
