@@ -19,6 +19,10 @@ const runInSequence = async <T>(values: Iterable<T>, work: Work<T>): Promise<voi
   for (const value of values) await work(value, index++);
 };
 
+/**
+ * Runs the loop in one lane of its own. Whenever an iteration starts and the limit has a lane to
+ * spare, that lane is borrowed and takes values from the same iterator until none are left.
+ */
 const runInLanes = async <T>(
   values: Iterable<T>,
   concurrency: Concurrency,
@@ -60,8 +64,8 @@ const runInLanes = async <T>(
 };
 
 /**
- * Starts the calls in order. After a failure no new call starts, the running ones finish, and the error
- * of the earliest value is thrown.
+ * Calls `work` for each value, starting the calls in order. After a failure, no new call starts,
+ * the running ones finish, and the error of the earliest value is thrown.
  */
 export const forEachConcurrently = <T>(
   values: Iterable<T>,

@@ -35,8 +35,9 @@ export const describe = (error: unknown): string =>
   }).value ?? 'failed with an error that cannot be described';
 
 /**
- * Runs an operation that may hang, and throws at the deadline. If the operation succeeds after
- * that, its result is passed to `late` for cleanup, such as closing a descriptor.
+ * Runs an operation that may hang, and throws at the deadline. `what` names the operation in the
+ * error message. If the operation succeeds after the deadline, its result is passed to `late` for
+ * cleanup, such as closing a descriptor.
  */
 export type Bounded = <T>(
   what: string,
@@ -50,7 +51,10 @@ export type Bounded = <T>(
  */
 export const FAIR_FRACTION = 0.25;
 
-/** The message for an operation that timed out. */
+/**
+ * The message for an operation that timed out. `isFair` is true if the operation had enough time
+ * (see `FAIR_FRACTION`), in which case the message reports a hang rather than a late start.
+ */
 export const operationTimeoutMessage = (what: string, isFair: boolean): string =>
   isFair ? `${what} ${NOT_RETURNED}` : `${what} ${BEGAN_LATE}`;
 

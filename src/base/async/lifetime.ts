@@ -24,6 +24,7 @@ export class Lifetime {
     for (const timer of this.#timers) timer.abort();
   }
 
+  /** Wraps a clock so that, after `end()`, its sleeps hold no timer and return only if aborted. */
   clock(clock: Clock): Clock {
     return {
       now: () => clock.now(),

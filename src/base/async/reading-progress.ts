@@ -15,7 +15,10 @@ export const readingProgress: { listener: ReadingListener | null } = { listener:
 
 const ITEMS_PER_NOTE = 256;
 
-/** Call this for each item of a pass. */
+/**
+ * Reports the progress of a pass at intervals. Call this for each item, with the number of items
+ * processed so far as `count`.
+ */
 export const noteItem = (action: string, count: number, total?: number): void => {
   if (count % ITEMS_PER_NOTE === 0) readingProgress.listener?.onItems(action, count, total);
 };

@@ -85,7 +85,7 @@ export const readRecordOrReason = <T extends { digest: string }>(
 export interface RecordWaitOptions {
   /** Called before each sleep. It can end the wait by throwing. */
   readonly meanwhile?: () => void;
-  /** How long the file may be absent or empty. */
+  /** How long the file may be absent or empty. Default: VISIBILITY_TIMEOUT_MS. */
   readonly absentMs?: number;
   /** Default: RECORD_BYTES_MAX. */
   readonly maxBytes?: number;

@@ -319,7 +319,10 @@ export const retryingPorts = <P extends Pick<MasterPorts, 'directory'> & Partial
 export const wasRetried = (port: object, error: unknown): boolean =>
   policyOf(port) !== null && isTransientStoreError(error);
 
-/** Retries an idempotent step with the policy of `port`. */
+/**
+ * Retries an idempotent step with the policy of `port`. If the port was not wrapped by
+ * `retryingPorts`, the step runs only once.
+ */
 export const withRetry = <T>(port: object, step: () => T | Promise<T>): Promise<T> | T =>
   policyOf(port)?.retry(step) ?? step();
 

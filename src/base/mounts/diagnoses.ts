@@ -447,6 +447,10 @@ export const STATUS_OF_SEVERITY: Readonly<Record<Severity, 0 | 1 | 65 | 69>> = {
   note: 0,
 };
 
+/**
+ * The most serious severity among the diagnoses, or 'note' if there are none. Pass `severityFor` to
+ * override the severities in the table.
+ */
 export const worstSeverity = (
   diagnoses: readonly Diagnosis[],
   severityFor = severityOf,

@@ -4,6 +4,7 @@ import { severityOf, type Diagnosis, type DiagnosisCode } from './diagnoses.ts';
 import { mountDiagnoses, type MountDescription } from './mount-diagnoses.ts';
 
 export interface ExaminedMount {
+  /** The outcome of each probe that `doctor` ran, such as 'passed' or 'failed'. */
   readonly readings: readonly { readonly probe: string; readonly outcome: string }[];
   readonly diagnoses: readonly Diagnosis[];
 }
@@ -27,6 +28,7 @@ const BOTH_LOCAL: readonly DiagnosisCode[] = [
   'cluster-localflocks',
   'beegfs-locks',
 ];
+/** Diagnoses that mean that flock does not work across hosts, although fcntl locks may. */
 const FLOCK_LOCAL: readonly DiagnosisCode[] = [
   'nfs-local-lock',
   'moosefs-no-bsd-locks',
@@ -46,9 +48,11 @@ export const LEADS_TO_FCNTL: ReadonlySet<DiagnosisCode> = new Set<DiagnosisCode>
   'peer-lock-not-exclusive',
 ]);
 
+/** Whether a diagnosis is about flock or fcntl locks, and so does not affect `--lock names`. */
 const isOfKernelLocks = (code: DiagnosisCode): boolean =>
   /^(peer-)?lock-/.test(code) || BOTH_LOCAL.includes(code) || FLOCK_LOCAL.includes(code);
 
+/** Whether a diagnosis from the mount table says that this lock type does not span hosts. */
 const isLocalByMount = (kind: LockKind, { code, detail }: Diagnosis): boolean => {
   if (kind === 'names') return false;
   if (BOTH_LOCAL.includes(code) || detail === 'local_lock=all') return true;
@@ -56,9 +60,9 @@ const isLocalByMount = (kind: LockKind, { code, detail }: Diagnosis): boolean =>
 };
 
 /**
- * Finds a mount option that makes every lock type allowed by `option` host-local, or returns null.
- * Only explicit options count: a file system's default behaviour, or a missing option, is not
- * conclusive.
+ * Finds a mount option that makes locks host-local for every lock type that the `--lock` setting
+ * `option` allows. Returns that mount option's diagnosis, or null. Only explicit mount options
+ * count: a file system's default behaviour, or a missing option, is not conclusive.
  */
 export const optionThatKeepsLocal = (
   mount: MountDescription,

@@ -33,6 +33,7 @@ type Reader = (mount: MountDescription) => readonly Diagnosis[];
 const when = (condition: boolean, code: DiagnosisCode, detail: string): Diagnosis[] =>
   condition ? [{ code, detail }] : [];
 
+/** For a file system whose type alone implies the diagnosis `code`, whatever its options. */
 const always =
   (code: DiagnosisCode): Reader =>
   ({ type, source }) => [{ code, detail: source === '' ? type : `${type} ${source}` }];
@@ -111,6 +112,7 @@ const moosefs: Reader = ({ options }) => {
   ];
 };
 
+/** WSL also mounts Windows drives as 9p. They are recognised by 'drvfs' or by a drive letter. */
 const plan9: Reader = (mount) =>
   /drvfs/.test(`${mount.source},${mount.options}`) || /^[A-Za-z]:/.test(mount.source)
     ? always('wsl-drive')(mount)

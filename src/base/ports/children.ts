@@ -64,9 +64,13 @@ export interface Unmeasured {
  */
 export type Sanitized = ReadonlyMap<string, SanitizerCrash>;
 
-/** The result of `copyInput`. If `copy` is absent, the executor gets the original input. */
+/**
+ * The result of `copyInput`: the path of the copy, or the reason why it could not be made. If
+ * `copy` is absent, the executor gets the original input.
+ */
 export type CopiedInput = { readonly copy?: string } | { readonly refusal: string };
 
+/** Whether a file with this SHA-256 is already known, and can be left out of the batch. */
 export type IsKnown = (content: string) => boolean;
 
 export interface ChildrenPort {

@@ -47,14 +47,19 @@ export interface DirectFile {
    * the reason for a failure.
    */
   read(offset: number, length: number): Uint8Array | null;
-  /** Like `read`, without blocking. Only one read may be in progress. */
+  /**
+   * Like `read`, but runs in the thread pool instead of blocking. Only one read may be in progress.
+   */
   readInPool(offset: number, length: number): Promise<Uint8Array | null>;
   close(): void;
 }
 
 export type OpenDirect = (path: SharedPath) => DirectFile;
 
-/** Writes each frame of a register to a new file, named by the frame's sequence number. */
+/**
+ * Writes a register as a trail: a directory in which each frame is a new file, named by the frame's
+ * sequence number.
+ */
 export interface TrailWriter {
   /**
    * Writes one frame, and removes all but the last few. An early reader may find the file half
@@ -91,6 +96,7 @@ export type FileReading =
  * the error.
  */
 export interface Prefetcher {
+  /** How many of these calls may run at once. */
   readonly lanes: Concurrency;
   readonly read: (path: SharedPath, maxBytes: number) => Promise<Uint8Array | null>;
   readonly list: (path: SharedPath) => Promise<string[] | null>;
@@ -117,8 +123,8 @@ export interface SharedDirectory {
     maxBytes: number,
   ): Promise<ReadonlyMap<SharedPath, Uint8Array>>;
   /**
-   * Decodes one line of a register as coordinator/members/rules/register.ts does. Lets several masters in one
-   * process share the decoding of the same bytes.
+   * Decodes one line of a register as coordinator/members/rules/register.ts does. Lets several
+   * masters in one process share the decoding of the same bytes.
    */
   decodeLine?(line: Uint8Array): LineReading;
   /** Reopens a directory and returns its sorted names, or null if it is absent. */
@@ -146,6 +152,8 @@ export interface SharedDirectory {
    *
    * Two callers that write identical bytes both get 'created'. To identify a single winner, include
    * something unique to the caller in the bytes.
+   *
+   * `maxBytes` limits the size of an existing file that is read back.
    *
    * Set `alone` if no other writer can use this name, for example because it is random. The file is
    * then created with O_EXCL and without a temporary file, so an early reader may find it half
@@ -216,6 +224,7 @@ export interface SharedDirectory {
   hostPath(path: SharedPath): string;
 }
 
+/** The result of decoding one of a register's two lines. */
 export type LineReading =
   | { readonly kind: 'frame'; readonly frame: Frame }
   /** Never written: the line holds spaces or zero bytes. */

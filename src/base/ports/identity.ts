@@ -28,7 +28,10 @@ export interface IdentityPort {
   observe(): ClientIdentity;
 }
 
-/** A directory as one client saw it. It is compared only with what the same client sees later. */
+/**
+ * Identifies one of a job's two roots (its coordination and output directories) as one client saw
+ * it. It is compared only with what the same client sees later.
+ */
 export interface RootIdentity {
   /**
    * The directory's name in messages: 'state root' for the coordination directory, or 'publication
@@ -49,6 +52,7 @@ export interface Capability {
   readonly roots: readonly RootIdentity[];
 }
 
+/** What a master has found out about its own host, without involving the other masters. */
 export interface LocalObservation {
   /** Null if it could not be established; `localError` then gives the reason. */
   readonly capability: Capability | null;

@@ -13,6 +13,7 @@ import type { Share } from '../records/items/input-share.ts';
 
 type UpstreamResults = NonNullable<ItemInput['from']>;
 
+/** An input that a scan has found, and that will become an item. */
 export interface FoundInput {
   /**
    * The '/'-separated path relative to the input directory, or the path as a list gave it. Null for
@@ -20,7 +21,8 @@ export interface FoundInput {
    */
   readonly name: string | null;
   /**
-   * Identifies the file however its path is spelled (host/inputs/files/origins.ts). Default: the name.
+   * The path that identifies the file, however the user spelled it (host/inputs/files/origins.ts).
+   * Default: the name.
    */
   readonly origin?: string;
   /** SHA-256 of the content, unless `unhashed` or `isFinished` is set. */
@@ -94,6 +96,7 @@ export interface SelectedList {
   readonly checksum: string;
 }
 
+/** The share to scan, with the options of the scan and its callbacks into the job. */
 export interface ScanShare extends Share {
   readonly signal?: AbortSignal;
   /** Filters the listed inputs by name. Only those that pass are read. */
@@ -139,6 +142,10 @@ export interface OpenedItem {
   /** SHA-256 of the content. */
   readonly id: string;
   readonly name: string | null;
+  /**
+   * True if the input is an output file of another item. It is then opened from the stored results
+   * in the output directory.
+   */
   readonly adopted: boolean;
   /** See FoundInput.stored. Omitted for items added under storage format 1. */
   readonly stored?: boolean;
@@ -151,6 +158,7 @@ export interface OpenedItem {
   readonly bytes?: number;
   readonly modifiedNs?: string | undefined;
   readonly inode?: string | undefined;
+  /** See `FoundInput.unhashed`. */
   readonly unhashed?: true | undefined;
   /** The item's parameters. If the item is a file with values, one of them holds the file's name. */
   readonly parameters?: Parameters | undefined;
@@ -158,6 +166,7 @@ export interface OpenedItem {
 
 /** The input was removed, or this host does not see it. */
 export interface MissingContent {
+  /** The failure reason to record for the item. */
   readonly missing: string;
   /** The input may be in an input directory that was given only to other masters. */
   readonly isOfOthers?: boolean;
@@ -175,8 +184,12 @@ export interface KnownVersion {
   readonly selection: number;
 }
 
+/** Looks up the items that the job already has for a file, so that a scan can avoid reading it. */
 export interface KnownFiles {
-  /** `identity` is the file's origin or, if the job identifies files by name, its name. */
+  /**
+   * `identity` is the file's origin or, if the job identifies files by name, its name. `now` is the
+   * file's current size and modification time.
+   */
   versionsOf(identity: string, now: SizeAndTime): KnownVersion[];
   /** Reads what other masters have added. */
   refresh?(): Promise<void>;
@@ -184,6 +197,7 @@ export interface KnownFiles {
 
 /** The information about the job that `InputPort` needs. */
 export interface EnteredJob {
+  /** The number of this run's selection. */
   readonly selection: number;
   /** True if the job uses storage format 2, which identifies a file by its name. */
   readonly byName: boolean;
@@ -194,13 +208,19 @@ export interface EnteredJob {
   readonly countSelected?: () => Promise<number>;
 }
 
+/** The result of `InputPort.open`. On success, `path` is where the command can read the input. */
 export type OpenedContent =
   | { readonly path: string }
   | MissingContent
+  /** The input is not visible on this host yet. `unseen` names it, for messages. */
   | { readonly unseen: string }
   /** The input's file has a different content now. */
   | { readonly changed: FoundInput };
 
+/**
+ * The files that were prepared for an attempt of a pipeline step, or the reason (`refusal`) why
+ * they could not be.
+ */
 export type LaidOut =
   | {
       /** The directory that `{}` expands to, for an item with `from`. */
@@ -251,6 +271,7 @@ export interface StepPreview {
   readonly changed: readonly string[];
 }
 
+/** An item's upstream results, and the directory (`path`) in which to place their files. */
 export interface ResultsToLayOut {
   readonly from: UpstreamResults;
   readonly path: string;
@@ -269,6 +290,10 @@ export interface EnteredStep {
    * to them makes it a new item.
    */
   withKey(input: FoundInput): Promise<FoundInput>;
+  /**
+   * Places the files of an item's upstream results, if it has any, in their directory, and prepares
+   * `--with`. Stops early once `isOver` returns true.
+   */
   layOut(
     item: string,
     results: ResultsToLayOut | undefined,
@@ -278,9 +303,12 @@ export interface EnteredStep {
 
 /** An attempt that is about to start, with the values of its placeholders on this host. */
 export interface StartingAttempt extends Lease {
+  /** The value of `{}`. */
   readonly path: string;
+  /** The path for each name of `--with`. */
   readonly shared?: Readonly<Record<string, string>> | undefined;
   readonly id: string;
+  /** The value of `{out}`, or null if the attempt has no such directory. */
   readonly out: string | null;
 }
 
@@ -296,6 +324,10 @@ export type Made =
  */
 export type FindMade = (isAtLimit: boolean) => Promise<Made>;
 
+/**
+ * The result of `InputPort.prepareDeclared`: the callbacks to use after the command and an optional
+ * warning (`notice`), or the reason (`refusal`) why the command must not run.
+ */
 export type PreparedPaths =
   | {
       readonly findMade: FindMade;
@@ -320,8 +352,10 @@ export interface AttemptControl {
 }
 
 /**
- * Checks whether a declared path holds another item's result. Returns a refusal if this item must
- * not overwrite it, or a notice if it may.
+ * Checks whether a declared path holds another item's result. `template` is the `--makes` value
+ * that expanded to `path`. Returns a refusal if this item must not overwrite the path, or a notice
+ * if it may. `wasAttempted` is true if the ledger shows an earlier attempt that declared the path
+ * or a directory above it.
  */
 export type ConflictOf = (declared: {
   readonly template: string;
@@ -351,19 +385,31 @@ export type CheckDeclaredPath = (
 export type PathKind =
   | 'input'
   | 'program'
+  /** A `--with` path. */
   | 'shared'
+  /** A path at or below a `--makes` path. */
   | 'declared'
+  /** A `--makes` path without a placeholder, which is therefore the same for all items. */
   | 'common'
+  /** The target of a redirection, `tee` or `mkdir`. */
   | 'written'
+  /** The working directory or a directory above it. */
   | 'working-directory'
+  /** A word with a shell expansion, whose value is unknown until the script runs. */
   | 'expanded'
+  /** A program that is looked up in PATH and whose name varies by item. */
   | 'searched'
+  /** A pattern that may match files. */
   | 'wildcard'
   | 'file'
   | 'directory'
+  /** A directory that belongs to a flockstep job. */
   | 'job-directory'
+  /** A directory with the sticky bit, such as /tmp. Its entries are not listed. */
   | 'public-directory'
+  /** A directory with too many entries to list. */
   | 'large-directory'
+  /** A device, FIFO, socket or path provided by the kernel. */
   | 'special-file'
   | 'absent';
 
@@ -400,8 +446,8 @@ export interface RedirectTarget {
 }
 
 /**
- * Paths on this host whose timestamps show when the job started, when its commands ended, and when
- * this run started.
+ * Paths on this host whose timestamps show when the job started (`job`), when its commands ended
+ * (`logs`), and when this run started (`run`).
  */
 export interface TimeMarks {
   readonly job: string;
@@ -410,12 +456,15 @@ export interface TimeMarks {
   readonly run: string | null;
 }
 
+/** Uses file times to detect changes that were made to a command's output between runs. */
 export interface OutputChanges {
   /**
-   * What happened to the path between the job's last attempt and this run. It counts as removed if
-   * it is missing and its directory changed during that time.
+   * What happened to the path between the job's last attempt and this run, or null if nothing did.
+   * A path that no longer exists counts as 'removed' if its directory changed during that time, and
+   * otherwise as 'missing'. With `looksInside`, a change to a file below the path also counts.
    */
   changeOf(name: string, looksInside?: boolean): Promise<'changed' | 'removed' | 'missing' | null>;
+  /** Whether the file was last modified after the job started. */
   isYoungerThanJob(name: string): Promise<boolean>;
 }
 
@@ -468,14 +517,11 @@ export interface InputPort {
    * directories are watched.
    */
   findAppeared?(): Promise<AppearedFiles | null>;
-  /**
-   * Finds an item's content on this host and checks that it still matches `id`. `unseen` means that
-   * content stored by a master is not visible here yet.
-   */
+  /** Finds an item's content on this host and checks that it still matches `id`. */
   open(item: OpenedItem): Promise<OpenedContent>;
   /**
    * Creates the input directory of an item with `from` in the attempt's stage, and prepares
-   * `--with`.
+   * `--with`. Stops early once `isOver` returns true.
    */
   layOut?(
     attempt: { readonly item: string; readonly token: number; readonly from?: UpstreamResults },
@@ -530,14 +576,18 @@ export interface FilesOfCommand {
   paths(hasFailed: boolean): Promise<ComparedPath[]>;
 }
 
+/** A file in the same directory as one of the command's scripts. */
 export interface Neighbour {
+  /** The file's path. */
   readonly name: string;
+  /** The script that the file is next to. */
   readonly script: string;
   readonly modifiedMs: number;
   /** True if the file has a script's extension. */
   readonly isSource: boolean;
 }
 
+/** Compares the paths that attempts have recorded with the files as they are now. */
 export interface PathsNow {
   /**
    * Returns those of the recorded paths that have changed. If one of them is a directory that has
@@ -565,9 +615,10 @@ export interface DependenciesPort {
    */
   beginCommand(): Promise<() => Promise<Program[]>>;
   /**
-   * Starts tracking the files that an attempt's command refers to. Await this before the command
-   * starts, which also gives tiered storage time to bring archived files back online. Returns null
-   * if the worker tracks file accesses itself.
+   * Starts tracking the files that an attempt's command refers to, and the paths in `editedOutput`
+   * (see `LaidOut.edited`). Await this before the command starts, which also gives tiered storage
+   * time to bring archived files back online. Returns null if the worker tracks file accesses
+   * itself.
    */
   beginFiles(
     item: Lease & { readonly id: string; readonly path: string },
@@ -590,6 +641,7 @@ export interface DependenciesPort {
   /** The files that these items' scripts redirect output to. Does not access the files. */
   findTargets?(items: readonly ListedValues[]): RedirectTarget[];
   outputChanges?(marks: TimeMarks): OutputChanges;
+  /** Checks whether a `--makes` path has gone missing or changed since its attempt. */
   readonly faultOfMade: CheckDeclaredPath;
   /** Whether a value is the path of an existing file of any kind. */
   readonly namesFile: (value: string) => boolean;

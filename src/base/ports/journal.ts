@@ -1,7 +1,8 @@
 /**
  * An append-only journal of text lines, with one writer and group commit. Each `open` starts a new
- * numbered journal generation, called `life` in this interface, which fences off the writers of all
- * earlier generations.
+ * numbered journal generation, which fences off the writers of all earlier generations. Stored
+ * records call the generation's number `life`, as do the fields here that mirror them. It is
+ * unrelated to the generation of a lock proof.
  *
  * `append` resolves only if its lines and all earlier lines became durable before any later
  * generation started, so the next generation will read them. Lines are stored in call order. After
@@ -48,6 +49,7 @@ export interface JournalPort {
  * Identifies a segment, which is one file of a journal. Its file name starts with `<life>.<index>`.
  */
 export interface SegmentName {
+  /** The number of the generation that wrote the segment. */
   readonly life: number;
   readonly index: number;
 }

@@ -90,6 +90,7 @@ export const locksOfKind = (locks: LockPort, kindNow: () => LockKind): LockPort 
   close: () => locks.close?.(),
 });
 
+/** The identity of one of a job's roots (its coordination and output directories) at one moment. */
 export interface RootSight extends FileIdentity {
   /** The type, source and options of the directory's mount, if they are known. */
   readonly mount?: string;

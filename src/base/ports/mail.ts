@@ -37,6 +37,7 @@ export type MailReading =
   /** A symbolic link, directory, FIFO or unreadable file. It was not followed. */
   | { readonly kind: 'odd'; readonly reason: string };
 
+/** The result of `MailPort.post`. 'conflict' means that the name already holds other bytes. */
 export type Posting = 'posted' | 'conflict';
 
 export interface MailPort {
@@ -69,6 +70,7 @@ export interface PostedAnswer {
   readonly name: string;
 }
 
+/** The transport of a callee, that is, an endpoint that answers calls. */
 export interface ReplierMail extends MailPort {
   /**
    * Our answers in all mailboxes, from fresh listings. Used at startup to find the answers that a

@@ -7,12 +7,13 @@ export interface MapCall {
   /** The item's key (base/records/items/map-call.ts). */
   readonly item: string;
   readonly name: string;
-  /** The value, shortened for display. */
+  /** The call's argument, shortened for display. */
   readonly shown: string;
 }
 
 /** How a call ended. */
 export interface MapOutcome {
+  /** The call's position in the map's list of calls. */
   readonly index: number;
   readonly stdout: string;
   /** The file that a finished call produced, with its path on this host. */
@@ -21,6 +22,7 @@ export interface MapOutcome {
   readonly failure?: { readonly reason: string; readonly stderr: string };
 }
 
+/** Delivers the outcomes of a map's calls as they finish. */
 export interface FollowedMap {
   /**
    * How many calls already had a result when the map started. Always 0 on a master that created the

@@ -16,6 +16,7 @@ import type { Concurrency } from './concurrency.ts';
 /** A Buffer is used if the path is not valid UTF-8. */
 export type FilePath = string | Buffer;
 
+/** The result of hashing a regular file. */
 export interface ContentFacts {
   readonly kind: 'content';
   readonly sha256: string;
@@ -26,6 +27,7 @@ export interface ContentFacts {
   readonly links: number;
 }
 
+/** Why a file could not be hashed. */
 export interface ContentRefusal {
   readonly kind: 'absent' | 'unreadable' | 'too-large' | 'not-a-file';
   readonly text: string;

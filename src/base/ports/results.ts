@@ -32,7 +32,10 @@ export interface OutputFile extends Partial<Attributes> {
 
 export type OutputDirectory = Pick<OutputFile, 'name' | 'nameBase64'> & Attributes;
 
-/** `directories` is left out if there are none. */
+/**
+ * The contents of an attempt's {out} directory. `directories` lists its subdirectories, and is
+ * omitted if there are none.
+ */
 export type Inventory =
   | { files: OutputFile[]; directories?: OutputDirectory[] }
   | {

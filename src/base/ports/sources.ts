@@ -5,8 +5,9 @@ export type KnownSources = Readonly<Pick<Sources, 'roots' | 'tables'>>;
 
 export interface SourceCatalog {
   /**
-   * Calls `change` with the latest record and stores what it returns, unless that is the same object. When
-   * another master has stored a record meanwhile, `change` is called again with that one.
+   * Calls `change` with the latest record and stores what it returns, unless that is the same
+   * object. If another master has stored a record meanwhile, `change` is called again with that
+   * one.
    */
   update(change: (known: KnownSources) => KnownSources): Promise<void>;
 }

@@ -17,9 +17,9 @@ export interface Wakeup {
    */
   idle(untilMs: number, calmMs?: number): Promise<void>;
   /**
-   * Starts counting change notifications for these masters' registers. Unless `othersToo` is set,
-   * changes to other registers no longer end a wait. A master that was already followed keeps its
-   * count.
+   * Starts following the registers of the masters with these IDs, that is, counting their change
+   * notifications. Unless `othersToo` is set, changes to other registers no longer end a wait. A
+   * register that was already followed keeps its count.
    */
   follow?(incarnations: readonly string[], options: { readonly othersToo: boolean }): void;
   /**

@@ -140,9 +140,13 @@ export type SubmitInputOutcome =
   | { readonly kind: 'refused'; readonly text: string };
 
 /**
- * The outcome of an attempt. 'published' means that its result is stored, and 'duplicate' that
- * another result came first. 'failed' is final, 'retried' gets another attempt, and 'stale' means that
- * the item has passed to another holder.
+ * The outcome of an attempt:
+ * - published: its result is stored;
+ * - duplicate: another result came first;
+ * - stale: the item has passed to another holder;
+ * - failed: the item has failed permanently;
+ * - retried: the attempt failed, and the item gets another one;
+ * - released: the lease was given back, and does not count as an attempt.
  */
 export type Settlement = 'published' | 'duplicate' | 'stale' | 'failed' | 'retried' | 'released';
 
@@ -180,9 +184,13 @@ export interface SettledLease {
 }
 
 export interface ShutdownOutcome {
+  /** True if every worker acknowledged its STOP, and no error occurred during the shutdown. */
   readonly clean: boolean;
+  /** The numbers of the workers that acknowledged their STOP. */
   readonly acknowledged: number[];
+  /** The numbers of the workers that did not. */
   readonly pending: number[];
+  /** The number of ACKs that were ignored as invalid, for example because of a wrong token. */
   readonly quarantinedAcks: number;
   readonly communicationErrors: number;
   readonly elapsedMs: number;
@@ -272,8 +280,9 @@ export interface WorkerPool {
   releaseQueued?(): void;
   /**
    * Stops the workers: waits for each to be READY, sends it STOP, and waits for the matching ACK.
-   * All of this is limited to `graceMs`; with 0, the workers are polled only once. The worker host
-   * has exited when this resolves.
+   * The STOP tokens are derived from `seed`, which is 64 hex digits and must be new for each
+   * shutdown. All of this is limited to `graceMs`; with 0, the workers are polled only once. The
+   * worker host has exited when this resolves.
    */
   shutdown(options: { seed: string; graceMs: number }): Promise<ShutdownOutcome>;
 }

@@ -18,6 +18,7 @@ import { invariant } from '../errors/assert.ts';
 import { readableVersions } from './legacy/versions.ts';
 import { parseJson, tryStringifyJson } from '../strings/json.ts';
 
+/** The prefix that keeps the digests of records distinct from other uses of SHA-256. */
 export const DOMAIN = 'flockstep-envelope-v1\0';
 
 const digestOf = (canonicalBody: string): string => hash('sha256', DOMAIN + canonicalBody, 'hex');
@@ -37,7 +38,10 @@ export const sealCanonical = (canonical: string): string => {
 /** The bytes of a record file: the sealed text and one newline. */
 export const sealRecord = (body: object): Uint8Array => Buffer.from(`${sealText(body)}\n`, 'utf8');
 
-/** Extracts the digest from the output of `sealRecord` without parsing it. */
+/**
+ * Extracts the digest from the output of `sealRecord` without parsing it. The last 67 bytes are the
+ * 64 hex digits, a quote, a brace and the newline.
+ */
 export const sealedDigest = (record: Uint8Array): string =>
   Buffer.from(record.buffer, record.byteOffset, record.byteLength).toString(
     'latin1',
@@ -65,13 +69,16 @@ export type Opened<T> =
   | { readonly ok: true; readonly value: T; readonly digest: string }
   | { readonly ok: false; readonly reason: string };
 
+/** The schema name and validator for one type of record. */
 export interface RecordKind<T> {
   /**
    * The `schema` key that this release writes. All earlier versions are read too
    * (legacy/versions.ts).
    */
   readonly schema: string;
+  /** Validates a value against the schema. */
   readonly is: (value: unknown) => value is T;
+  /** Describes why the last call of `is` failed. */
   readonly why: () => string;
 }
 

@@ -26,7 +26,10 @@ export class FailureLimit {
     return 'percent' in this.limit;
   }
 
-  /** Whether the job would stop if `more` further items failed. Call `check` first. */
+  /**
+   * Whether the job would stop if `more` further items failed. Call `check` first, because the
+   * baseline would otherwise be taken from these hypothetical counts.
+   */
   wouldStop(counts: Ended, more: number): boolean {
     return this.check({ ...counts, failed: counts.failed + more }) !== null;
   }

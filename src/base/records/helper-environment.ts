@@ -1,9 +1,10 @@
 import type { Environment } from './environment.ts';
 
 /**
- * The environment for a master's helper processes. It omits NODE_EXTRA_CA_CERTS, because loading
- * the certificates takes longer than the rest of Node's startup and the helpers open no network
- * connections.
+ * Splits an environment into the variables for a master's helper processes (`given`) and the rest
+ * (`withheld`), which a helper must restore for the user's commands. NODE_EXTRA_CA_CERTS is
+ * withheld, because loading the certificates takes longer than the rest of Node's startup and the
+ * helpers open no network connections.
  */
 export const helperEnvironment = ({
   NODE_EXTRA_CA_CERTS,

@@ -5,6 +5,7 @@
 import { printable } from '../strings/words.ts';
 import type { Opened } from './envelope.ts';
 
+/** One labelled line of a description. */
 export interface Fact {
   readonly name: string;
   readonly text: string;
@@ -18,7 +19,7 @@ export interface Description {
   readonly headline: string;
   /** Null or false stands for a fact that this record lacks. */
   readonly facts?: readonly OptionalFact[];
-  /** Violations, one line each. */
+  /** The rules that the record violates, one line each. Unrelated to an exploration's findings. */
   readonly findings?: readonly string[];
   /**
    * For a record that describes a failure: the closing line to print instead of the default when there
@@ -81,6 +82,7 @@ export const tally = (names: readonly string[]): string => {
   return [...counts].map(([name, count]) => `${count} ${name}`).join(', ');
 };
 
+/** A rule violation that `inspect` has found. */
 export interface InspectionFinding {
   /** The relative path of the record, or of a directory if the finding concerns several records. */
   readonly path: string;

@@ -6,12 +6,14 @@
 type SharedPath = string;
 
 export const layout = {
+  /** The file that identifies a directory as a coordination directory. */
   marker: 'flockstep.json',
   /**
    * The job has an empty directory with this prefix for each optional format extension (capability)
    * that a release must support in order to read it.
    */
   requiresPrefix: 'requires.',
+  /** Holds a roster for each run, in which arriving masters announce themselves. */
   rosters: 'roster',
   roster: (run: string): SharedPath => `roster/${run}`,
   rosterRecord: (run: string, incarnation: string): SharedPath =>
@@ -27,6 +29,7 @@ export const layout = {
     `registers/${incarnation}.d/${sequence}.json`,
   views: 'views',
   view: (view: number): SharedPath => `views/${view}.json`,
+  /** Holds a record of the first failure in each view that was aborted. */
   aborts: 'aborts',
   abort: (view: number): SharedPath => `aborts/${view}.json`,
   payloads: 'payloads',
@@ -77,8 +80,13 @@ export const layout = {
   revisions: (epoch: string): SharedPath => `epochs/${epoch}/rounds`,
   revision: (epoch: string, revision: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.json`,
+  /** Marks a revision whose rerun is over, so that later runs do not resume it. */
   revisionEnd: (epoch: string, revision: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.ended`,
+  /**
+   * Marks that a run has told the user about `count` old results that it kept, because an
+   * unfinished `--rerun all` had not replaced them.
+   */
   revisionKept: (epoch: string, revision: number, count: number): SharedPath =>
     `epochs/${epoch}/rounds/${revision}.kept.${count}`,
   /** Marks a rerun that `--only` restricts. */
@@ -90,6 +98,7 @@ export const layout = {
    * (runner/changes/rerun-decisions.ts).
    */
   dependenciesMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/versions`,
+  /** Marks that a path changed while a command was running, or was too large to compare. */
   doubtsMark: (epoch: string): SharedPath => `epochs/${epoch}/rounds/doubts`,
   /**
    * An empty marker directory whose name records a run's `--accept-exit`, time and memory limits
@@ -110,6 +119,7 @@ export const layout = {
     `epochs/${epoch}/selections/${selection}`,
   selectionListed: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}.listed`,
+  /** Marks a selection in which a master rejected an input. */
   selectionRefused: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/selections/${selection}.refused`,
   /** The order in which the inputs were listed in the most recent selections. */
@@ -119,14 +129,23 @@ export const layout = {
    * detected (host/inputs/stored-lists.ts).
    */
   inputLists: (epoch: string): SharedPath => `epochs/${epoch}/input-lists.json`,
+  /**
+   * A summary of the last long list of values, so that an unchanged list need not be scanned again
+   * (host/inputs/last-list.ts).
+   */
   lastList: (epoch: string): SharedPath => `epochs/${epoch}/last-list.json`,
   /** The list of items of each `add`. */
   additions: (epoch: string): SharedPath => `epochs/${epoch}/additions`,
   addition: (epoch: string, digest: string): SharedPath =>
     `epochs/${epoch}/additions/${digest}.json`,
+  /** A cache of the sorted results of a large job (jobs/reader/results/stored-listing.ts). */
   listing: (epoch: string): SharedPath => `epochs/${epoch}/derived/listing`,
   /** An index of the stored files that each result refers to (jobs/store/content-index.ts). */
   contentIndex: (epoch: string): SharedPath => `epochs/${epoch}/derived/contents-2`,
+  /**
+   * Lists the results that a later step needs, but whose files `gc --files` has removed
+   * (jobs/store/needed.ts).
+   */
   neededResults: (epoch: string): SharedPath => `epochs/${epoch}/derived/needed`,
   /**
    * An empty directory for each older version of a Python function whose results a script has used
@@ -141,10 +160,12 @@ export const layout = {
    */
   declaredOutput: (epoch: string, key: string): SharedPath =>
     `epochs/${epoch}/made/${key.slice(0, 2)}/${key}.json`,
+  /** Records the `--makes` paths at which the user's own files have been backed up. */
   savedPaths: (epoch: string): SharedPath => `epochs/${epoch}/made/saved`,
   /** The records that list a pipeline step's upstream jobs (jobs/reader/step-record.ts). */
   steps: (epoch: string): SharedPath => `epochs/${epoch}/steps`,
   step: (epoch: string, selection: number): SharedPath => `epochs/${epoch}/steps/${selection}`,
+  /** The version of each `--with` input that all masters use in this selection. */
   sharedVersions: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/steps/${selection}/with`,
   /**
@@ -153,6 +174,7 @@ export const layout = {
    */
   correctedValues: (epoch: string, selection: number): SharedPath =>
     `epochs/${epoch}/steps/${selection}/corrected`,
+  /** The records of the job's input directories and table columns. The highest number wins. */
   sources: (epoch: string): SharedPath => `epochs/${epoch}/sources`,
   sourcesRecord: (epoch: string, number: number): SharedPath =>
     `epochs/${epoch}/sources/${number}.json`,
@@ -179,6 +201,7 @@ export const layout = {
    * the same name as its evidence record.
    */
   proofDelays: (epoch: string): SharedPath => `epochs/${epoch}/derived/delays`,
+  /** Holds the random values that the masters write and read back during a lock proof. */
   litmus: (epoch: string): SharedPath => `epochs/${epoch}/litmus`,
   ledger: (epoch: string): SharedPath => `epochs/${epoch}/ledger`,
   shard: (epoch: string, shard: number): SharedPath => `epochs/${epoch}/ledger/${shard}`,

@@ -10,7 +10,10 @@ import type { Finding } from './features.ts';
 /** A bug (a group of findings), as stored in the exploration's coverage log. */
 export type BugState = NonNullable<Coverage['bugs']>[number];
 export type CrashFrame = BugState['frames'][number];
-/** The parts of a crash report that distinguish one bug from another. */
+/**
+ * The parts of a crash report that distinguish one bug from another. `frames` is the top of the
+ * stack. `isCheck` is set if the program ended itself after a failed check, such as an assertion.
+ */
 export type CrashCause = Pick<BugState, 'type' | 'frames' | 'isCheck'>;
 
 export interface CrashDiagnosis extends CrashCause {
@@ -30,6 +33,7 @@ export interface SanitizerCrash {
   readonly examination: CrashDiagnosis;
 }
 
+/** The number of stack frames that are kept for a crash. */
 export const FRAMES_MAX = 3;
 
 export const OVERFLOW = 'stack-overflow';
@@ -40,6 +44,7 @@ export const FAILED_CHECK = 'failed-check';
  */
 export const UNCAUGHT = 'uncaught-exception';
 
+/** Separates a stored crash type from the exception's class name, if it includes one. */
 export const splitType = (type: string): { type: string; exception?: string } =>
   type.startsWith(`${UNCAUGHT} `)
     ? { type: UNCAUGHT, exception: type.slice(UNCAUGHT.length + 1) }

@@ -28,8 +28,11 @@ export const isCoarse = ({ type, frames, isCheck }: CrashCause): boolean => {
  * `stored`.
  */
 export const isRefinedBy = (stored: CrashCause, cause: CrashCause): boolean => {
+  // Without its message, a failed check was recorded only as a signal or an exit status.
   if (cause.type === FAILED_CHECK && /^(?:SIG(?:ABRT|ILL|TRAP)|exit-\d+)$/.test(stored.type))
     return true;
+  // The rerun adds nothing if it found neither a more specific type nor a line number, and the
+  // stored trace has no error-reporting frames that it could have removed.
   const isAsCoarse =
     cause.type === stored.type &&
     cause.frames[0]?.line === undefined &&

@@ -8,6 +8,7 @@ import type { Status } from '../generated/status.ts';
 export type CoverageEntry = Coverage;
 export type KeptInput = Coverage['inputs'][number];
 export type CoverageTotals = Coverage['totals'];
+/** An exploration's statistics, as shown to users. */
 export type Campaign = NonNullable<Status['campaign']>;
 
 /** A batch of newly found bugs. `id` and `title` describe the last bug in the batch. */
@@ -41,8 +42,9 @@ export const campaignOf = (totals: CoverageTotals, now: number): Campaign => {
 };
 
 /**
- * The subdirectory of the output directory in which a kept input appears. Duplicate findings appear
- * nowhere. In particular they stay out of `corpus/`, where they would abort a fuzzer that reads it.
+ * The subdirectory of the output directory in which a kept input appears. Returns null for a
+ * duplicate finding, which is stored without a signature and appears nowhere. In particular, it
+ * stays out of `corpus/`, where it would abort a fuzzer that reads that directory.
  */
 export const keptInputDirectory = ({
   finding,

@@ -27,11 +27,13 @@ export interface HybridOptions {
 }
 
 export interface ExploreOptions {
+  /** Whether the executor is a SymCC build of the target, or any other command. */
   readonly engine: 'symcc' | 'command';
   /**
    * Null if the executor reports its children's coverage itself, or if no coverage is available.
    */
   readonly coverage: CoverageBuild | null;
+  /** Whether to keep only the children that add coverage, or all of them. */
   readonly keep: 'new' | 'all';
   /**
    * Some children reach no new edge or hit count, but only a new combination of known ones. Such a

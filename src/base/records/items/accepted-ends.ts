@@ -4,6 +4,10 @@ export const ACCEPTED_WORDS = ['any', 'timeout', 'memory'] as const;
 
 export type LimitName = 'timeout' | 'memory';
 
+/**
+ * The exit statuses and limits that count as success. 'any', alone or in the list, accepts every
+ * exit status, but not a command that was killed at a limit.
+ */
 export type AcceptedEnds = 'any' | readonly (number | (typeof ACCEPTED_WORDS)[number])[];
 
 /** `end` is an exit status, or the name of the limit that the command was killed for exceeding. */

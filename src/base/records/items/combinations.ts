@@ -9,6 +9,7 @@ export interface ValueSource {
   readonly from: { readonly words: readonly string[] } | { readonly file: string };
 }
 
+/** Matches `:::`, or `::::` for files of values. Either may end in `+` to link the source. */
 const MARK = /^:::(:?)(\+?)$/;
 
 /** The index of the first source marker among the arguments, or -1. */

@@ -48,6 +48,10 @@ export const inputShareOf = (rank: number, masters: number): Share => ({
  */
 export const isFollower = (rank: number): boolean => rank >= MASTERS_INLINE_MAX;
 
+/**
+ * A master's report on its scan. `names` is the digest of the names that it listed, `shares` the
+ * number of shares, and `found` and `added` count the inputs in its own share.
+ */
 export type ListingReport = NonNullable<NonNullable<Frame['work']>['listing']>;
 
 /**

@@ -52,7 +52,8 @@ export const withInput = <T extends ItemInput>(item: T, input: ItemInput): T => 
 
 /**
  * The identity that distinguishes inputs with equal content: a file's `origin` (its identifying
- * path), or else the item's name.
+ * path), or else the item's name. `byName` marks an item that is identified by its name even if it
+ * has an origin.
  */
 export const inputIdentityOf = ({
   name,

@@ -6,6 +6,7 @@ import type { Revision } from '../generated/revision.ts';
 import type { Transaction } from '../generated/transaction.ts';
 import type { ItemInput } from './item-input.ts';
 
+/** One change to the ledger. A transaction is a list of these. */
 export type Operation = Transaction['operations'][number];
 
 export type OperationOf<K extends Operation['kind']> = Extract<Operation, { kind: K }>;
@@ -70,8 +71,10 @@ export const decodeFinalMessage = (message: string): FinalMessage => {
  */
 export const WITH_TAG_DIGITS = 24;
 
+/** The wait before a failed attempt is retried. */
 export type Delay = NonNullable<OperationOf<'fail'>['delay']>;
 
+/** The form in which version 0.1.0 recorded a file for change detection. See `ComparedPath`. */
 export type NamedFile = NonNullable<AttemptResult['namedFiles']>[number];
 
 /**
@@ -109,10 +112,17 @@ export const FUNCTION_PREFIX = 'function ';
 /** The name suffix of a program that is found only in the environment created by `--setup`. */
 export const FROM_SETUP = ' (from --setup)';
 
+/** A `--makes` path, as an attempt left it. */
 export type MadePath = NonNullable<AttemptResult['made']>[number];
 
+/** The declarations, such as `--makes`, that are stored with a revision. */
 export type Declarations = NonNullable<Revision['declared']>;
 
+/**
+ * An item is 'committing' once the ledger has accepted its result, until that result is published.
+ * A 'withdrawn' item was given up without counting as failed, for example because its input was
+ * replaced.
+ */
 export type ItemPhase = 'pending' | 'leased' | 'committing' | 'done' | 'failed' | 'withdrawn';
 
 export type Parameters = NonNullable<OperationOf<'add'>['parameters']>;
@@ -186,6 +196,7 @@ export interface ItemState extends ItemInput {
   readonly exhausted?: NonNullable<OperationOf<'fail'>['exhausted']>;
 }
 
+/** A master's right to run an item, with the details of the item's input. */
 export interface Lease
   extends
     Pick<ItemState, 'losses' | 'interruptions' | 'overruns' | 'exhausted'>,
@@ -195,12 +206,15 @@ export interface Lease
   readonly token: number;
   readonly name: string | null;
   readonly bytes: number;
+  /** True if the input is an output file of another item. Unrelated to `ADOPTED`. */
   readonly adopted: boolean;
   /** Attempts including this one. */
   readonly attempts: number;
   /** SHA-256 of the content, if it differs from the item's key. */
   readonly content?: string;
+  /** True if the input was copied into the job's input store. */
   readonly stored?: boolean;
+  /** The key of the item whose command produced this input, if any. */
   readonly parent?: string | null;
   readonly parameters?: Parameters;
 }
@@ -208,6 +222,10 @@ export interface Lease
 /**
  * Why the ledger refused an operation on a lease, such as committing its result. A refused
  * operation never counts as completing the item.
+ * - stale: the token is outdated, another master holds the lease, or it was revoked;
+ * - duplicate: the lease is already completed;
+ * - conflict: the lease already has a different outcome;
+ * - unknown: the item was never added.
  */
 export type LeaseRefusal = 'stale' | 'duplicate' | 'conflict' | 'unknown';
 
@@ -235,6 +253,7 @@ export interface LedgerCounts {
 export interface CommittingItem {
   readonly item: string;
   readonly token: number;
+  /** SHA-256 of the serialized result record. */
   readonly record: string;
   /** The serialized result record. If absent, the record is in the attempt's staging directory. */
   readonly sealed?: string;

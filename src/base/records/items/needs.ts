@@ -10,6 +10,7 @@ export type Resources = Readonly<Record<(typeof RESOURCES)[number], number>>;
 
 export const NO_RESOURCES: Resources = { cpus: 0, memoryBytes: 0, gpus: 0 };
 
+/** The resources and time limit that one item requires. */
 export interface Needs extends Resources {
   /** Overrides the job's per-attempt time limit. */
   readonly timeoutMs?: number;
@@ -41,6 +42,7 @@ export interface NeedColumn {
   readonly column: string;
 }
 
+/** Tells a master how to derive each item's requirements, and how much it can run at once. */
 export interface ItemNeeds {
   /** Stored with the job, so that `add` can check new items. */
   readonly columns?: readonly NeedColumn[];

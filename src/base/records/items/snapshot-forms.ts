@@ -44,6 +44,7 @@ export const TEXT: SnapshotEncoding = {
     if (end === 0) return null;
     sum.update(body.subarray(start, end));
     const tag = body.toString('latin1', start, start + 1);
+    // The tags are `p` for a compressed block of items, and `f` or `t` for rows of done items.
     return 'pft'.includes(tag)
       ? { tag, bytes: Buffer.from(body.toString('latin1', start + 1, end - 1), 'base64'), end }
       : { tag: UNTAGGED, bytes: body.subarray(start, end - 1), end };

@@ -6,7 +6,10 @@ import type { Evidence } from '../generated/evidence.ts';
 
 const STEPS_OF_TURN = ['open', 'held', 'excluded', 'released', 'reacquired'];
 
-/** The lock holders and phases of a complete proof of version 1; null for a later version. */
+/**
+ * The lock holders and phases of a complete proof of version 1, or null for a later version.
+ * `representatives` has the rank of one master per client.
+ */
 export const legacyProofPlan = (
   { schema }: Evidence,
   representatives: readonly number[],

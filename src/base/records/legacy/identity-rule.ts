@@ -1,6 +1,6 @@
 /**
- * How a job distinguishes inputs with equal content. A job keeps its rule, because its item keys depend
- * on it.
+ * How a job distinguishes inputs with equal content. A job keeps the rule with which it was
+ * created, because its item keys depend on it. Versions here are those of the job record.
  */
 import type { Job } from '../generated/job.ts';
 
