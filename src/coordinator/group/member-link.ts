@@ -36,6 +36,7 @@ export interface MemberHooks {
   readonly hasLeft: () => Promise<boolean>;
 }
 
+/** The state of a master that has just entered its first view. */
 type Start = ViewMembership & {
   readonly ports: MemberPorts;
   readonly control: { readonly member?: MemberHooks };

@@ -13,12 +13,14 @@ export class Recoveries {
     members: [],
   };
   onChange = (): void => {};
+  /** The ids of the members that root has reported as blocked in the current recovery. */
   private waiting: readonly string[] = [];
   /**
    * The sequence number of the last recovery that root completed. Lists of blocked members that
    * root sent before then are obsolete.
    */
   private lastOutcomeNumber = 0;
+  /** How many `recover` requests of this member's program are pending. */
   private ownRequests = 0;
 
   /** Whether member `id` is blocked in a recovery that this member has not yet joined. */
@@ -26,6 +28,10 @@ export class Recoveries {
     return this.ownRequests === 0 && this.waiting.includes(id);
   }
 
+  /**
+   * Records root's notice that `members` are blocked in a recovery. `after` is the sequence number
+   * of the last collective or recovery that root had completed when it sent the notice.
+   */
   noteWaiting({ after, members }: { readonly after: number; readonly members: string[] }): void {
     if (after < this.lastOutcomeNumber) return;
     // Merge with the known list, because root's notifications may arrive out of order.
@@ -33,6 +39,7 @@ export class Recoveries {
     this.onChange();
   }
 
+  /** Records that root has completed the recovery with this number, so no member is blocked. */
   noteOutcome(number: number): void {
     this.lastOutcomeNumber = number;
     this.waiting = [];

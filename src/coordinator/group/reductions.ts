@@ -15,6 +15,7 @@ import { Condition } from '../../base/async/waiting.ts';
 import { defineRepeatableProcedure, type GroupContext } from './context.ts';
 import type { Carried } from './value-store.ts';
 
+/** One member's contribution to a collective. */
 type Part = Extract<GroupRequest, { type: 'give' }>['part'];
 
 const REDUCTION = 'flockstep.reduction';
@@ -23,7 +24,10 @@ const REDUCTION = 'flockstep.reduction';
  * costs more than reading the other member's value and reducing it locally.
  */
 const MEMBERS_MIN = 3;
-/** How long a member waits for rank 0, whose program may be computing something else. */
+/**
+ * How long a member waits for rank 0, whose program may be computing something else: `leastMs`,
+ * plus the time to process the inputs at `bytesPerMs`.
+ */
 const TIMEOUT = { leastMs: 5_000, bytesPerMs: 10_000 };
 
 /**
@@ -85,7 +89,10 @@ export class Reductions {
     );
   }
 
-  /** Publishes rank 0's result. A null value makes the others reduce the inputs themselves. */
+  /**
+   * Publishes rank 0's result for the collective with the sequence number `round`. A null value
+   * makes the others reduce the inputs themselves.
+   */
   publish(round: number, value: Carried | null): void {
     // Remove the previous result's file. The last member to finish normally removes it, but not if
     // that member reduced the inputs itself.

@@ -19,16 +19,20 @@ const NO_ANSWERS: GroupAnswers = { outcome: null, replies: [] };
 interface Entry {
   readonly from: string;
   readonly request: RootRequest;
+  /** Null until the `RoundCoordinator` has decided. */
   reply: GroupReply | null;
+  /** True while the request is still in the member's bulletin. */
   isShown: boolean;
 }
 
+/** Whether the request has an answer that its member has yet to pick up. */
 const isDue = (entry: Entry): entry is Entry & Answered => entry.isShown && entry.reply !== null;
 
 export class RootAnswers {
   private readonly context: GroupContext;
   private readonly roundCoordinator: RoundCoordinator;
   private readonly entries = new Map<string, Entry>();
+  /** Notified whenever root is found to be allowed to answer, as after a suspension. */
   private readonly resumed = new Condition();
   /**
    * The requests whose answers are currently in root's bulletin. Null until this member is root.
@@ -83,6 +87,7 @@ export class RootAnswers {
     return hasChanged;
   }
 
+  /** Picks up one member's request. Returns true if a request was posted or removed. */
   private collectFrom(from: string): boolean {
     const { calls } = this.context.link;
     const shown = calls.bulletins.read(from, GROUP_REQUEST);
@@ -124,6 +129,7 @@ export class RootAnswers {
     if (due.every((entry) => published.has(entry))) return;
     this.published = new Set(due);
     calls.bulletins.post(answersOf(due));
+    // Keep polling fast, because the next requests are likely to follow soon.
     calls.answeredAfter(0);
   }
 

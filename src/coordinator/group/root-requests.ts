@@ -10,6 +10,7 @@ import { callMember, type GroupContext } from './context.ts';
 import { replyIn } from './round-answers.ts';
 import { GROUP, parseGroupReply, type RootRequest } from './round-coordinator.ts';
 
+/** Answers a request locally, for use when this member is itself root. */
 type AnswerOwn = (request: RootRequest) => Promise<GroupReply>;
 
 interface Pending {
@@ -72,6 +73,10 @@ export class RootRequests {
     return true;
   }
 
+  /**
+   * Asks by bulletin, or directly if this member is root. Returns null if no answer can be obtained
+   * that way, or if `signal` aborts.
+   */
   private async askWithoutCall(
     root: string,
     request: RootRequest,

@@ -19,6 +19,7 @@ export interface Roster {
   /** The member ids, indexed by rank. */
   readonly ids: readonly string[];
   readonly hosts: readonly string[];
+  /** The digest of `ids`, with which members check that they agree on the membership. */
   readonly digest: string;
   /**
    * An object shared by consecutive rosters that differ only by added members, and therefore agree
@@ -27,6 +28,7 @@ export interface Roster {
   readonly growth: { latest?: Roster };
 }
 
+/** Builds a view's roster. Returns the previous roster, `before`, if the members are the same. */
 const rosterOf = ({ view, members }: View, before?: Roster): Roster => {
   const ids = members.map(({ incarnation }) => incarnation);
   const hasGrown = before?.ids.every((id, rank) => id === ids[rank]) === true;
@@ -38,6 +40,7 @@ const rosterOf = ({ view, members }: View, before?: Roster): Roster => {
   return roster;
 };
 
+/** Converts an endpoint name such as `rank-2` to its rank. Returns ranks and member ids as is. */
 const rankOf = (peer: number | string): number | string => {
   const rank = typeof peer === 'string' ? rankOfEndpoint(peer) : peer;
   return Number.isNaN(rank) ? peer : rank;
@@ -51,8 +54,10 @@ export class Rosters {
   readonly departures: Departures;
   readonly changed = new Condition();
   current: Roster;
+  /** The number of the latest view that this agent has entered. */
   view: number;
   private readonly history: Roster[];
+  /** The latest view that the program has been notified of. */
   private notifiedView: number;
 
   constructor(ownId: string, view: View, departures: Departures) {
@@ -92,6 +97,7 @@ export class Rosters {
     return this.history.some(({ ids }) => ids.includes(id));
   }
 
+  /** The roster that was in effect in the view with this number. */
   at(view: number): Roster {
     return this.history.findLast((roster) => roster.view <= view) ?? this.first;
   }
@@ -141,8 +147,9 @@ export class Rosters {
   }
 
   /**
-   * Builds the error that describes a membership change, and marks the program as notified of the
-   * new ranks.
+   * Builds the error that describes how the membership has changed since `known`, and marks the
+   * program as notified of the new ranks. `what` names the failed operation at the start of the
+   * message, and `remedy` is advice to append.
    */
   viewFailure(what: string, known: Roster, remedy = ''): FlockstepError {
     this.markNotified();
@@ -157,7 +164,11 @@ export class Rosters {
     return groupFailure('view', `${what}: ${change}, and ${now}${remedy && `; ${remedy}`}`);
   }
 
-  /** Like `viewFailure`, for one member. `how` follows the member's name in the message, as in "is gone". */
+  /**
+   * Like `viewFailure`, for one member. `how` follows the member's name in the message, as in "is
+   * gone". `ranks.roster` supplies that member's rank. If `ranks.isFixed`, the ranks belong to a
+   * communicator and do not shift, so the message omits this member's new rank.
+   */
   lossFailure(
     what: string,
     ranks: { roster: Roster; isFixed: boolean },
@@ -177,6 +188,7 @@ export class Rosters {
     return this.lossesUpTo(this.notifiedView);
   }
 
+  /** The ids of the members that had departed by the view `lastView`. */
   lossesUpTo(lastView: number): string[] {
     const known = this.at(lastView);
     const before = this.history.filter(({ view }) => view < known.view).flatMap(({ ids }) => ids);
@@ -185,8 +197,11 @@ export class Rosters {
 
   /**
    * Resolves the recipient of a message or call to a member id. If `ranks.view` is set, a rank
-   * refers to that view. Throws E_EXCHANGE if the member is gone, or if the rank now belongs to a
-   * different member than the program expects. Throws E_USAGE if there is no such rank.
+   * refers to that view, and otherwise to `known(ranks.notifiedView)`.
+   *
+   * Throws E_EXCHANGE if the member is gone, or if the rank now belongs to a different member than
+   * the program expects. `remedyForShift` is the advice to give if ranks have shifted. Throws
+   * E_USAGE if there is no such rank.
    */
   resolveRecipient(
     what: string,

@@ -18,6 +18,10 @@ export interface Answered {
  */
 const takesOutcome = (request: RootRequest): boolean => request.type !== 'withdraw';
 
+/**
+ * Builds root's bulletin. Members whose collective completed share a single copy of its outcome.
+ * Any other reply is listed once, with the id and request serial number of each recipient.
+ */
 export const answersOf = (answered: readonly Answered[]): GroupAnswers => {
   let outcome: RoundOutcome | null = null;
   const replies = new Map<string, GroupAnswers['replies'][number]>();

@@ -1,7 +1,8 @@
 /**
  * Root's side of the collectives [P-290 to P-294]. For each collective (a round), root gathers one
  * contribution from every member and decides the outcome. A fault is a failure that blocks further
- * rounds until all members call `recover` (a recovery).
+ * rounds until all members call `recover` (a recovery). Each request states the member's
+ * `position`: its view, its membership digest and the last outcome that it received.
  *
  * A round completes only if every member of root's view has contributed, and all contributions
  * agree on the membership and on the number of rounds that have failed since the last outcome. No
@@ -20,6 +21,7 @@ import { withoutUnusedReducers } from './reductions.ts';
 import { describeRosterMember, type Roster } from './rosters.ts';
 
 export const GROUP = 'flockstep.group';
+/** The pause after root has failed to take over or to store an outcome. */
 const RETRY_MS = 1_000;
 /**
  * After a member calls `recover`, root waits this long before it notifies the members that have
@@ -29,14 +31,32 @@ const NOTICE_MS = 200;
 
 export type RoundOutcome = Extract<GroupReply, { state: 'done' }>['outcome'];
 export type Fault = Extract<GroupReply, { state: 'fault' }>['fault'];
+/** A member's last outcome and fault, which it reports to a new root. */
 export type KnownRoundState = Extract<GroupReply, { state: 'known' }>;
+/**
+ * A request that carries a member's contribution to a round. Its `attempt` is the number of rounds
+ * that have failed for that member since the last outcome, or null if none of its rounds has ended
+ * yet.
+ */
 type Give = Extract<GroupRequest, { type: 'give' }>;
 type Recover = Extract<GroupRequest, { type: 'recover' }>;
+/**
+ * A request from a member to root. The other two types go from root to a member: `ask` fetches its
+ * `KnownRoundState`, and `recovering` lists the members that are blocked in a recovery.
+ */
 export type RootRequest = Exclude<GroupRequest, { type: 'ask' | 'recovering' }>;
+/**
+ * A contribution: the kind of collective, its root rank and the member's values. `refused` is set
+ * if the member could not take part, and gives the reason.
+ */
 export type Part = Give['part'];
 
 interface Survivor {
   readonly id: string;
+  /**
+   * Whether the member's program failed to receive the values of the latest outcome. Null if the
+   * member has had no outcome yet.
+   */
   readonly hasMissed: boolean | null;
 }
 
@@ -54,6 +74,7 @@ export interface Regrouping {
 /** Root's state as an ordinary participant in the collectives. */
 interface OwnSide {
   readonly knowledge: KnownRoundState;
+  /** The members as last seen by root's program. */
   readonly former: Roster;
 }
 
@@ -73,7 +94,8 @@ export const parseGroupReply = (result: object): GroupReply => {
 
 /**
  * Whether the member took part in the round that produced this outcome, but has not yet received
- * the outcome.
+ * the outcome. `after` is the number of the last outcome that it received, and `firstView` is the
+ * view of its first operation.
  */
 export const isUnseenOutcome = ({ after, firstView }: Position, outcome: RoundOutcome): boolean =>
   outcome.number > after && outcome.view >= firstView;
@@ -126,12 +148,14 @@ export class RoundCoordinator {
   private fault: Fault | null = null;
   /** The highest number of failed rounds that any member has reported since the last outcome. */
   private attempt = 0;
+  /** True once this member, as root, knows the last outcome and fault of every member. */
   private hasTakenOver: boolean;
   /**
    * True while root is taking over or storing an outcome. No other decision is made in the
    * meantime.
    */
   private isBusy = false;
+  /** True while `noticeSoon` is waiting to send its notice. */
   private isNoticeDue = false;
 
   constructor(context: GroupContext, own: OwnSide) {
@@ -202,6 +226,10 @@ export class RoundCoordinator {
     return request.type === 'give' ? this.give(request, from) : this.recover(request, from);
   }
 
+  /**
+   * Records a contribution, and completes the round if it is the last one missing. Returns null if
+   * the member must wait for the outcome.
+   */
   private give(give: Give, from: string): GroupReply | null {
     if (this.fault !== null) return { state: 'fault', fault: this.fault };
     if ((give.attempt ?? 0) > 0) this.noteExpected(give.position);
@@ -242,6 +270,10 @@ export class RoundCoordinator {
     }
   }
 
+  /**
+   * Records that a member has called `recover`, and completes the recovery once all have. Always
+   * returns null, because the member must wait for the outcome.
+   */
   private recover(recover: Recover, from: string): null {
     this.fail({
       reason: 'broken',
@@ -260,7 +292,10 @@ export class RoundCoordinator {
     return null;
   }
 
-  /** Sends the list of recovering members to all others, which may be waiting for a message from one of them. */
+  /**
+   * After `NOTICE_MS`, sends the list of recovering members to all others, which may be waiting for
+   * a message from one of them.
+   */
   private async noticeSoon(): Promise<void> {
     if (this.isNoticeDue) return;
     this.isNoticeDue = true;
@@ -281,6 +316,7 @@ export class RoundCoordinator {
     this.changed.notifyAll();
   }
 
+  /** Stores the outcome of the current round or recovery, whose content is `json`. */
   private complete(kind: RoundOutcome['kind'], json: unknown): void {
     const { rosters, store } = this.context;
     const { view } = rosters;
@@ -294,6 +330,7 @@ export class RoundCoordinator {
     });
   }
 
+  /** Starts a task, and suspends all decisions until it ends. A failure becomes a fault. */
   private whileBusy(task: () => Promise<void>): void {
     this.isBusy = true;
     void task()
@@ -308,6 +345,7 @@ export class RoundCoordinator {
       });
   }
 
+  /** Adopts the newest outcome that any member has received, and any unresolved fault. */
   private async takeOver(): Promise<void> {
     const answers = await Promise.all(this.roster.ids.map((id) => this.ask(id)));
     const known = answers.filter((answer) => answer !== null);

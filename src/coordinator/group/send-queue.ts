@@ -16,6 +16,7 @@ import { carriedBytes } from './value-store.ts';
 const BATCH = { messages: 256, valueBytes: 192 * 1024 };
 
 export interface OutgoingGroupMessage extends Pick<GroupMessage, 'recovery' | 'tag'> {
+  /** The message's value, as the program supplied it. */
   readonly given: LineValue;
   readonly signal: AbortSignal;
 }
@@ -28,10 +29,12 @@ export interface OutgoingGroupMessage extends Pick<GroupMessage, 'recovery' | 't
  */
 export type SendOutcome = 'accepted' | 'recovering' | 'dropped';
 
+/** A queued message that has no sequence number yet. */
 interface Waiting extends OutgoingGroupMessage {
   readonly end: Deferred<SendOutcome>;
 }
 
+/** A message that has its sequence number and is ready to be sent. */
 interface Numbered extends Waiting {
   readonly message: GroupMessage;
   readonly bytes: number;
@@ -54,7 +57,10 @@ export class SendQueue {
   private numbered: Numbered[] = [];
   private lastSequence = 0;
   private isSending = false;
-  /** False if the receiver is an agent before 0.2.0. */
+  /**
+   * False once a batch has failed, as it does if the receiver is an agent before 0.2.0. Messages
+   * are then sent one by one.
+   */
   private takesBatches = true;
 
   constructor(context: GroupContext, id: string) {
@@ -155,6 +161,10 @@ export class SendQueue {
     }
   }
 
+  /**
+   * Removes messages from the queue and reports their outcome. Also removes the files of their
+   * values, unless the receiver may still read them.
+   */
   private settle(messages: readonly Numbered[], end: SendOutcome): void {
     const { rosters, store } = this.context;
     const settled = new Set(messages);

@@ -19,6 +19,7 @@ export interface MessageSelector {
   readonly roster: Roster;
   /** True if the ranks belong to a communicator, and so never shift. */
   readonly isFixed: boolean;
+  /** The sender's rank or id, or undefined for any sender. */
   readonly from: number | string | undefined;
   readonly tag: number | undefined;
 }
@@ -125,6 +126,7 @@ export class SenderLiveness {
       );
   }
 
+  /** The error for a receive or probe from one sender, or null if it may still send a message. */
   private failureOfOne(
     what: string,
     wanted: MessageSelector,
@@ -148,6 +150,10 @@ export class SenderLiveness {
     return roster === rosters.current ? [] : roster.ids.filter((id) => !rosters.has(id));
   }
 
+  /**
+   * The error to report if a member of `wanted.roster` has departed in one of the ways listed in
+   * `losses`, or null if none has.
+   */
   private async lossIn(
     what: string,
     wanted: MessageSelector,
@@ -161,6 +167,7 @@ export class SenderLiveness {
     return () => this.context.rosters.lossFailure(what, wanted, lost, how);
   }
 
+  /** The error to report if one of `ids` is blocked in a recovery, or null if none is. */
   private recoveryAmong(what: string, roster: Roster, ids: readonly string[]): LazyError | null {
     const recovering = ids.find((id) => this.context.recoveries.isAwaitedBy(id));
     return recovering === undefined ? null : () => recoveringFailure(what, roster, recovering);

@@ -17,7 +17,9 @@ export type ProcedureRequest = Omit<
   AgentMessageOf<'request'>,
   'type' | 'id' | 'state' | 'effect'
 > & {
+  /** The stored state, for the `decide` step of a `journal` procedure. */
   readonly state?: unknown;
+  /** The change to make, for the `apply` step of a `marked` procedure. */
   readonly effect?: unknown;
 };
 

@@ -74,6 +74,10 @@ const merged = (first: OpenWait, others: readonly OpenWait[]): OpenWait => {
   };
 };
 
+/**
+ * Condenses the waits for the state file. Waits of the same type are merged, except that waits for
+ * different locks stay apart, as do waits with and without a specific partner.
+ */
 const summaryOf = (waits: readonly OpenWait[]): OpenWait[] => {
   const alike = new Map<string, { first: OpenWait; others: OpenWait[] }>();
   for (const wait of waits.toSorted((a, b) => a.sinceMs - b.sinceMs)) {
@@ -97,7 +101,9 @@ export class StateFile {
   private readonly running: Promise<void>;
   /** The members that had a state file when this one joined. */
   private earlierMembers: readonly string[] = [];
+  /** The sequence number in the name of this member's latest state file. */
   private number = 0;
+  /** The latest file that was written, and its state, for detecting changes. */
   private written: { readonly path: string; readonly content: string } | null = null;
 
   constructor(context: Context, view: View) {
@@ -115,6 +121,10 @@ export class StateFile {
     this.closed.abort('closed');
   }
 
+  /**
+   * Stops updating, and removes this member's file and those of dead members. If `isInterrupted`,
+   * the files are kept as evidence of the interruption.
+   */
   async close({ isInterrupted }: { readonly isInterrupted: boolean }): Promise<void> {
     this.freeze();
     await this.running;

@@ -22,6 +22,7 @@ const STATE_BYTES_MAX = 1_000_000;
 /** How long a leaving member waits for running calls, so that their callers learn the outcome. */
 const DRAIN_MS = 5_000;
 
+/** Forwards one step of a call to the program. `more` holds the fields specific to that step. */
 type Ask = (more: Partial<ProcedureRequest>) => Promise<Response | null>;
 /**
  * The program's response, or the result of a failed commit. Null if the call was aborted before its
@@ -29,6 +30,10 @@ type Ask = (more: Partial<ProcedureRequest>) => Promise<Response | null>;
  */
 type StatefulCallOutcome = Response | CallResult | null;
 
+/**
+ * The stored state that this member uses while it has one rank, and the calls that are running
+ * against it. Each rank has its own journal, so a change of rank starts a new tenure.
+ */
 interface Tenure {
   readonly rank: number;
   readonly state: ProcedureState;
@@ -49,6 +54,11 @@ export class StatefulProcedures {
     this.context = context;
   }
 
+  /**
+   * Runs one call. For a `journal` procedure, the program computes the new state from the stored
+   * one (the `decide` step). For a `marked` procedure, it describes the change to make (the
+   * `prepare` step), and makes it later in `apply`.
+   */
   async run(
     { procedure, effect }: DeclaredProcedure,
     mark: string,
@@ -92,6 +102,10 @@ export class StatefulProcedures {
     return this.tenure;
   }
 
+  /**
+   * Stores the new state or the effect from the program's response, if it has one. Throws E_BUDGET
+   * if that value is too large.
+   */
   private async commit(
     state: ProcedureState,
     kind: 'state' | 'effect',
@@ -110,6 +124,7 @@ export class StatefulProcedures {
     return result.kind === 'replied' && result.ok ? response : result;
   }
 
+  /** Has the program make the external change that a `marked` call recorded in the journal. */
   private async apply(entry: { procedure: string; json: string; mark: string }): Promise<void> {
     const { procedure, json, mark } = entry;
     const effect: unknown = JSON.parse(json);

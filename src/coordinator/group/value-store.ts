@@ -1,7 +1,9 @@
 /**
  * Converts values between two forms. One is used by the client: the library in the user's program,
  * which talks to the agent in JSON lines. The other is used in envelopes, the JSON messages that
- * masters exchange. Also manages the files of large values.
+ * masters exchange. These forms are `LineValue` and `Carried`, respectively. A `LineValue` is plain
+ * JSON, or is packed: binary data, given as base64 or as a file. Also manages the files of large
+ * values.
  *
  * A value that is too large for an envelope is stored in `payloads/`, and the envelope carries its
  * file name and checksum. Clients read and write these files directly, so that large arrays never
@@ -30,6 +32,10 @@ import type { Crc32Support } from './crc32-support.ts';
 import type { MemberLink } from './member-link.ts';
 
 export type { Carried };
+/**
+ * The client's confirmation that it has read a value. After an allreduce, it may include the
+ * reduced `result`.
+ */
 export type Receipt = Pick<AgentRequestOf<'read'>, 'ok' | 'result'>;
 type ValueFile = Extract<Carried, { file: string }>;
 type HashedFile = Extract<Carried, { sha256: string }>;
@@ -51,7 +57,9 @@ const UNPACKED_BYTES_MAX = 4 * 1024 * 1024;
  * not delay its heartbeat.
  */
 const HASHED_PART_BYTES = 1024 * 1024;
+/** The part of a client's value file name that follows `ValueStore.prefix`. */
 const CLIENT_NAME = /^[0-9]{1,16}\.value$/;
+/** The range of polling intervals while waiting for a file to become visible. */
 const POLL = { leastMs: 5, mostMs: 500 };
 
 export const carriedBytes = (value: Carried): number => Buffer.byteLength(JSON.stringify(value));
@@ -73,6 +81,7 @@ export class ValueStore {
   private readonly client: ClientTraits;
   private readonly receipts = new Map<number, Deferred<Receipt>>();
   private readonly releases = new SerialQueue();
+  /** A counter that numbers both receipts and the files that the agent writes. */
   private lastNumber = 0;
 
   constructor(
@@ -110,7 +119,10 @@ export class ValueStore {
     return { file, bytes: bytes.length, sha256: contentDigest(bytes) };
   }
 
-  /** Prepares a value for the client. Throws E_RECORD if its file is missing or found damaged. */
+  /**
+   * Prepares a value for the client. Throws E_RECORD if its file is missing or found damaged.
+   * `pathFor` locates that file, which is in `payloads/` by default.
+   */
   async deliver(value: Carried, pathFor = pathOf): Promise<LineValue> {
     if ('text' in value || this.client.readsPacked !== true) {
       if ('file' in value && value.bytes > UNPACKED_BYTES_MAX)
@@ -178,8 +190,9 @@ export class ValueStore {
   }
 
   /**
-   * Creates a receipt, with which the client confirms that it has read these values. `read`
-   * resolves to the confirmation, or immediately if all the values are plain JSON.
+   * Creates a receipt, with which the client confirms that it has read these values. `fields` must
+   * be added to the message that delivers them. `read` resolves to the confirmation, or immediately
+   * if all the values are plain JSON.
    */
   receiptFor(values: readonly LineValue[]): {
     fields: { receipt?: number };
@@ -214,7 +227,7 @@ export class ValueStore {
         void this.release(this.fileOf(packed));
   }
 
-  /** Ends one reader's use of a value. The last of its readers removes the file. */
+  /** Ends one reader's use of a value that has `readers` readers. The last removes the file. */
   release(value: Carried, readers = 1): Promise<void> {
     return this.releaseTogether([value], readers);
   }

@@ -143,7 +143,7 @@ export const enterView = async <O extends MembershipOptions, P extends ControlPo
 
 /**
  * Creates the register readers for a view's peers. Peers in `known` keep their existing readers and
- * timers.
+ * timers. The peers are also passed to `carrierControl`, which chooses this master's write mode.
  */
 export const followPeers = (
   { directory, clock, incarnation }: ControlPorts,
@@ -164,6 +164,10 @@ export const closePorts = async (ports: ControlPorts): Promise<void> => {
   await ports.close?.();
 };
 
+/**
+ * Creates the object that chooses how this master writes its register: in place, or as a new file
+ * for each write.
+ */
 const createWriteModeControl = (
   { options, ports }: EntryContext,
   clock: ControlPorts['clock'],
@@ -178,7 +182,10 @@ const createWriteModeControl = (
     isCompared: (options.rank ?? 0) <= MASTERS_INLINE_MAX,
   });
 
-/** Adds a hint to a rendezvous timeout if this mount may not show the other masters' files. */
+/**
+ * Adds a hint to a rendezvous timeout if this mount may not show the other masters' files. The
+ * error then gets the given `code`.
+ */
 const withMountHint = (
   error: unknown,
   identity: ClientIdentity | null,
@@ -194,8 +201,9 @@ export const isAskedToStop = ({ drain, now, leave }: LifecycleControl): boolean 
   drain.aborted || now.aborted || leave?.aborted === true;
 
 /**
- * Waits for the probes. A stop request normally lets them finish and clean up, but takes effect
- * immediately during a file server outage, which could block them indefinitely.
+ * Waits for the local probes, which test locking on this host's mount. A stop request normally lets
+ * them finish and clean up, but takes effect immediately during a file server outage, which could
+ * block them indefinitely.
  */
 const unlessStoppedInOutage = async (
   { ports, control }: EntryContext,
@@ -288,6 +296,10 @@ const openRegister = async (
   });
 };
 
+/**
+ * Runs the rendezvous: publishes this master's description (its roster record), and waits until a
+ * view includes it.
+ */
 const join = async (
   entry: EntryContext,
   own: OwnRegister,

@@ -52,8 +52,11 @@ export const runHeartbeat = async (
     if (signal.aborted) return;
     const now = clock.now();
     const { contribution, decision } = own.current;
+    // These two fields hold the messages: a master's contribution to a barrier, and root's decision
+    // on it.
     if (contribution !== seen.contribution || decision !== seen.decision) messageAtMs = now;
     seen = own.current;
+    // Waiting as long again as from the message to the last beat is what doubles the interval.
     const isRepeatDue = now > messageAtMs && now - beatAtMs >= beatAtMs - messageAtMs;
     const isSlowBeatDue = now + beatMs - beatAtMs > intervals.beatMs;
     if (isRepeatDue || isSlowBeatDue || !mayBackOff(own)) {

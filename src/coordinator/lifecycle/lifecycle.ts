@@ -37,6 +37,7 @@ import { OUTAGE_MS_MIN } from '../../base/records/limits.ts';
 
 export type WorkFactory = (lifecycle: MasterLifecycle) => MemberWork;
 
+/** The text of the `draining` event for each stop request. */
 const DRAINING_TEXTS: Readonly<Record<StopRequest, string>> = {
   none: '',
   leave: 'leaving; finishing the running commands',
@@ -78,7 +79,8 @@ export class MasterLifecycle {
   private retries: ProofRetries | null = null;
   /**
    * Set when this master has missed heartbeats for so long that it may have been evicted. Cleared
-   * once a later view is proved.
+   * once a later view is proved. `isBetweenViews` is true if that happened while the master was
+   * moving to a new view.
    */
   private silence: { readonly cause: FlockstepError; isBetweenViews: boolean } | null = null;
   /** The time until which commands may run, on this master's clock. */
@@ -167,6 +169,7 @@ export class MasterLifecycle {
     own.publish({ lifecycle, stop });
   }
 
+  /** Fails this master with the given error, unless it has already failed. */
   fatal(error: unknown): void {
     this.failure.set(error);
   }
@@ -197,7 +200,9 @@ export class MasterLifecycle {
   }
 
   /**
-   * Suspends publication because the proof is no longer valid, although the lock has not failed [P-180].
+   * Suspends publication because the proof is no longer valid, although the lock has not failed
+   * [P-180]. `expectsViewChange` is true if a later view could fix the problem, for example by
+   * evicting a silent member.
    */
   suspend(cause: FlockstepError, expectsViewChange = true): void {
     const { options, ports } = this.firstMembership;
@@ -210,6 +215,7 @@ export class MasterLifecycle {
       expectsViewChange: expectsViewChange || outageTimeoutMs !== null,
     });
     if (stage === 'suspended' || this.current.stage !== 'suspended') return;
+    // Do not warn again if this is a retry, or if a recent outage already explains the suspension.
     const isReported =
       this.retries !== null || (ports.outages?.sinceLastMs ?? Infinity) < OUTAGE_MS_MIN;
     ports.log[isReported ? 'info' : 'warn'](
@@ -239,8 +245,8 @@ export class MasterLifecycle {
   }
 
   /**
-   * Called periodically while a new view is being proved. Throws if this master must stop waiting
-   * for the proof.
+   * Charges `elapsedMs` against the time limit for retrying a proof. Throws if this master must
+   * stop waiting for the proof. Must be called periodically while a new view is being proved.
    */
   checkRetries(elapsedMs: number): void {
     const { retries } = this;
@@ -279,7 +285,11 @@ export class MasterLifecycle {
     return this.current.mayPublish && this.prover?.isProofValid === true;
   }
 
-  /** Resolves when a result may be published. Rejects if this master has failed. */
+  /**
+   * Resolves when a result may be published. Rejects if this master has failed. `beforeCheck` runs
+   * before each test of the condition, so that the caller can detect problems of its own, such as a
+   * stall.
+   */
   awaitValidProof(beforeCheck: () => void): Promise<void> {
     return this.waitUntil(beforeCheck, () => {
       // Test for a valid proof before testing for expiry. In the opposite order, a proof that
@@ -292,6 +302,7 @@ export class MasterLifecycle {
     });
   }
 
+  /** Like `awaitValidProof`, but resolves when a command may be started. */
   awaitMayStart(beforeCheck: () => void): Promise<void> {
     return this.waitUntil(beforeCheck, () => this.current.mayStart);
   }

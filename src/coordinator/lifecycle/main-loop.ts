@@ -2,6 +2,9 @@
  * The main loop of a master whose job is open. Each iteration polls the peers' registers (their
  * state files), applies stop requests, advances the work and renews the lock proof. It also
  * advances the ballot, in which the masters vote on whether all work is finished (quiescence).
+ *
+ * In a view with many members (a large view), the masters poll less often, to limit the load on the
+ * file server.
  */
 import { elapsedMs } from './outcome.ts';
 import type { MasterLifecycle } from './lifecycle.ts';
@@ -238,14 +241,20 @@ export class MainLoop {
     await prefetchRegisters(ports, peers.due(now, silentMs));
     peers.poll(now, { silentMs, all });
     this.work.onRegistersRead();
+    // Also read the registers of the members that, according to root, are making calls.
     for (const each of this.work.polling.all?.calling ?? [])
       if (each !== 0 && peers.ranks.includes(each)) peers.get(each).poll();
   }
 
+  /** True if any member has an idle worker. `hungry` is the number of them in the whole view. */
   private get hasIdleWorkers(): boolean {
     return (this.work.polling.all?.hungry ?? 0) > 0;
   }
 
+  /**
+   * Resets the polling backoff if anything of interest has changed. After a long quiet period, root
+   * polls slowly too, so a member that now needs its attention also creates a wake-up file.
+   */
   private updateBackoff(now: number): void {
     const { lifecycle, membership, change } = this.context;
     const root = membership.peers.root?.frame ?? null;
@@ -272,7 +281,11 @@ export class MainLoop {
     await ports.directory.remove(wakeupPath(view.run, incarnation));
   }
 
-  /** This master's current quiescence state, as reported to callers. */
+  /**
+   * This master's quiescence state, for RPC callers. `prepared` is true while a ballot is open.
+   * `positions` holds the highest known transaction number in each shard, and `ledger` is their
+   * digest.
+   */
   vote(): { idle: boolean; prepared: boolean; positions: number[]; ledger: string } {
     return {
       idle: this.isIdle,
@@ -303,6 +316,11 @@ export class MainLoop {
     });
   }
 
+  /**
+   * Advances the ballot, and returns the agreement once it is reached. No new ballot begins while
+   * the job is stopping or a view change is pending, except for the last ballot (see
+   * `isLastBallotDue`).
+   */
   private stepQuiescence(): QuiescenceProof | null {
     const { membership, lifecycle, renewal, change } = this.context;
     if (lifecycle.state.stage !== 'working' || renewal?.inFlight === true) return null;
@@ -316,8 +334,8 @@ export class MainLoop {
   }
 
   /**
-   * Root only: true if the time limit is stopping a job that has no item left. Root then holds one last
-   * ballot, so that the job ends as finished and not as stopped.
+   * Root only: true if the time limit is stopping a job that has no item left. Root then holds one
+   * last ballot, so that the job ends as finished and not as stopped.
    */
   private get isLastBallotDue(): boolean {
     const { membership, lifecycle } = this.context;
@@ -330,6 +348,7 @@ export class MainLoop {
     return nowMs - (this.lastBallotAtMs ?? nowMs) > LAST_BALLOT_MS;
   }
 
+  /** Advances the renewal of the lock proof. No new renewal starts while a ballot is open. */
   private renew(): void {
     const { renewal, membership, lifecycle } = this.context;
     if (renewal === null || lifecycle.state.stage !== 'working') return;
@@ -349,6 +368,11 @@ export class MainLoop {
     lifecycle.work.apply({ kind: 'kill' });
   }
 
+  /**
+   * The strongest stop request that applies to this master. `drain` and `now` stop the whole job,
+   * whereas `leave` and `leave-now` stop only this master. `now` and `leave-now` also kill the
+   * running commands.
+   */
   private stopRequest(): StopRequest {
     const { membership, change, lifecycle } = this.context;
     const { control, peers, ports } = membership;

@@ -15,6 +15,7 @@ export class TimeUp {
   }
 }
 
+/** The signals that ask a master to leave or the job to stop. */
 type Requests = Partial<Pick<MemberControl, 'leave' | 'drain'>>;
 
 /** Describes the time limit that made this master leave, or returns null if none did. */
@@ -67,6 +68,10 @@ export const reportedCounts = (counts: LedgerCounts): ReportedCounts => ({
   ...(counts.earlier === undefined ? {} : { earlier: counts.earlier }),
 });
 
+/**
+ * Builds this master's final report. `prover` supplies the results of the lock proofs. `proof` is
+ * the masters' agreement that no work is left, or null if they did not reach one.
+ */
 export const finalReportOf = (
   membership: ViewMembership,
   prover: Prover,

@@ -25,6 +25,7 @@ export class ProofRetries {
     this.failure = failure;
   }
 
+  /** Allows retries for `timeoutMs`, the value of `--outage-timeout`. */
   static untilOutageTimeout(timeoutMs: number, cause: FlockstepError): ProofRetries {
     // The retries may have started because this master suspected that it had been evicted
     // (E_EVICTED). If it reaches the limit, however, it has taken part in later views, and so was
@@ -35,6 +36,10 @@ export class ProofRetries {
     return new ProofRetries(timeoutMs, failure);
   }
 
+  /**
+   * Allows only a few retries, for a master that does not wait out outages. `proofMs` is the time
+   * spent on the proof that timed out.
+   */
   static forQuickFailure(proofMs: number, cause: FlockstepError): ProofRetries {
     return new ProofRetries(QUICK_RETRIES * proofMs, cause);
   }

@@ -51,10 +51,14 @@ export interface QualificationOptions extends Pick<
 
 /** One generation as this master saw it. */
 export interface GenerationSummary {
+  /** The sequence number of the proof, in decimal. The initial proof is 0. */
   readonly generation: string;
+  /** True if the proof showed that the lock excludes other clients. */
   readonly verified: boolean;
+  /** The digest of the proof on which the masters agreed. */
   readonly transcript: string;
   readonly elapsedMs: number;
+  /** The reason why the proof failed, or ''. */
   readonly error: string;
 }
 
@@ -69,6 +73,7 @@ export interface QualificationSummary {
   readonly generations: readonly GenerationSummary[];
   /** The host description of each master that reported one, by rank. */
   readonly facts: ReadonlyMap<number, HostFacts>;
+  /** How long writes took to become visible to other masters, or null if not measured. */
   readonly visibility: Visibility | null;
   readonly elapsedMs: number;
 }

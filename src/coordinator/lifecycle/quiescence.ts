@@ -17,14 +17,13 @@ import type { ViewMembership } from '../members/membership.ts';
 
 /** The job runner's state and controls that a ballot uses. */
 export interface BallotWork {
+  /** The highest known transaction number in each shard. */
   readonly positions: () => readonly number[];
-  /**
-   * True if the member reports having read its shards up to `positions`, the highest known
-   * transaction number in each shard.
-   */
+  /** True if the member with this rank reports having read its shards up to `positions`. */
   readonly hasRead: (rank: number) => boolean;
   /** Digest of the positions. */
   readonly ledger: () => string;
+  /** True if this master has no work left. */
   readonly idle: () => boolean;
   readonly setFrozen: (frozen: boolean) => void;
 }
@@ -33,6 +32,10 @@ type QuiescenceContext = BallotWork & Pick<ViewMembership, 'rank' | 'own' | 'pee
 
 export class Quiescence {
   private readonly context: QuiescenceContext;
+  /**
+   * Root's state in the protocol. Like `peer`, it is `open` (open for work) while there is no
+   * ballot.
+   */
   private root: RootGate = { state: 'open' };
   private peer: PeerGate = openPeerGate;
 
@@ -40,7 +43,10 @@ export class Quiescence {
     this.context = context;
   }
 
-  /** True while a ballot is open on this master: no renewal may start and no input may be added. */
+  /**
+   * True while this master is taking part in a ballot. No renewal may start and no input may be
+   * added in that time.
+   */
   get prepared(): boolean {
     return this.root.state !== 'open' || this.peer.state !== 'open';
   }
@@ -67,7 +73,8 @@ export class Quiescence {
    */
   step(): QuiescenceProof | null {
     const idle = this.context.idle();
-    // Fast path: a busy master with no ballot to answer has nothing to do.
+    // Fast path: a busy master with no ballot to answer has nothing to do. Root publishes its
+    // ballot in the `probe` field.
     const asked = this.context.rank !== 0 && this.context.peers.frame(0)?.probe !== null;
     if (!idle && !this.prepared && !asked) return null;
     const self: OwnState = { idle, ledger: this.context.ledger() };

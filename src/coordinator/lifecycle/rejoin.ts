@@ -65,12 +65,14 @@ const wasDropped = ({ error, othersGoOn }: MasterOutcome): boolean =>
 const hasFinishedItems = ({ summary }: MasterOutcome): boolean =>
   summary?.statistics.some(({ published, failed }) => published + failed > 0) === true;
 
+/** The outcome of a dropped master that did not rejoin, for the reason `why`. */
 const stillDropped = (dropped: MasterOutcome, why: string): MasterOutcome => ({
   ...dropped,
   error: { code: 'E_EVICTED', message: `${EVICTED_TEXT}; it did not rejoin: ${why}` },
   othersGoOn: true,
 });
 
+/** Reads the last state that each member of a view published, or null if it is unavailable. */
 const readLastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame | null)[] => {
   const names = new Set(directory.listFresh(layout.registers));
   return view.members.map(({ incarnation }) =>
@@ -87,6 +89,7 @@ const readLastFrames = ({ directory, clock }: MemberPorts, view: View): (Frame |
 const readViewOutcome = (ports: MemberPorts, view: View): LedgerCounts | string | null => {
   const frames = readLastFrames(ports, view);
   const [root] = frames;
+  // `probe` holds root's ballot on whether the job is finished.
   if (root?.probe?.verdict === 'commit' && root.work?.totals !== undefined) return root.work.totals;
   const failure = frames.find((frame) => frame?.failure && endsJob(frame.failure.code))?.failure;
   if (failure) return `the job failed in the meantime (${failure.text})`;
@@ -136,6 +139,7 @@ const rejoin = async (
     beforeFounding,
   });
   const { error, rank } = outcome;
+  // A master that has a rank entered a view, so the rejoin itself succeeded.
   if (rank !== null || error === null) return outcome;
   if (finished !== null) return finished;
   if (error.code === 'E_EVICTED') return { ...dropped, summary: withoutStatistics(dropped) };

@@ -47,6 +47,7 @@ export class MasterSession {
   private membership: MemberContext;
   private readonly lifecycle: MasterLifecycle;
   private viewRun: ViewRun;
+  /** The masters' agreement that no work is left, once they have reached it. */
   private proof: QuiescenceProof | null = null;
 
   constructor(membership: MemberContext, failure: FirstError, workOf: WorkFactory) {
@@ -205,6 +206,10 @@ export class MasterSession {
   }
 }
 
+/**
+ * Publishes this master's entry into `view`, and builds its context there. `imported` is true if
+ * this master has no inputs left to add to the ledger.
+ */
 const nextMembership = async (
   before: MemberContext,
   view: View,
@@ -241,8 +246,9 @@ const nextMembership = async (
 
 /**
  * Adapts this master's published work status for the next view. The status includes item counts for
- * the shards that this master owns. These are dropped, because the next view reassigns the shards,
- * and their items would otherwise be counted for both the old and the new owner.
+ * the shards that this master owns (`home`) and, on root, their sum (`totals`). These are dropped,
+ * because the next view reassigns the shards, and their items would otherwise be counted for both
+ * the old and the new owner. The master reports itself as busy until it publishes a new status.
  */
 const workForNextView = (
   { home: _, totals: __, ...work }: NonNullable<Frame['work']>,

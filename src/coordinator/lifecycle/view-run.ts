@@ -65,15 +65,19 @@ export class ViewRun {
   readonly prover: Prover;
   readonly monitor: ViewMonitor;
   private readonly lifecycle: MasterLifecycle;
+  /** Proposes and detects the next view. Null if no further view can follow. */
   private readonly change: ViewChange | null;
   private loop: MainLoop | null = null;
   private calls: CallService | null = null;
   private viewWork: ViewWork | null = null;
+  /** Runs trial lock proofs with masters that ask to join. Null until the view is open. */
   private examiner: ProbationExaminer | null = null;
   /** The newer view that includes this master, once one is seen. */
   private next: View | null = null;
+  /** Rejected to interrupt the waits in `open`. See `interruptReason`. */
   private readonly interruption = deferred<never>();
 
+  /** `before` is the run of the previous view, or null for this master's first view. */
   constructor(membership: MemberContext, lifecycle: MasterLifecycle, before: ViewRun | null) {
     const { options, own } = membership;
     this.membership = membership;
@@ -258,12 +262,14 @@ export class ViewRun {
     peers.pollWithoutRoot(ports.clock.now(), { silentMs, all: true });
   }
 
+  /** Records that `view` supersedes this one. Does nothing if it is null. */
   private move(view: View | null): void {
     if (view === null) return;
     this.next = view;
     this.lifecycle.dispatch({ kind: 'superseded' });
   }
 
+  /** Proves the lock, opens the job and waits until the workers are ready. */
   private async open(): Promise<void> {
     const { membership, lifecycle, prover } = this;
     const { options, view, rank } = membership;
@@ -328,6 +334,7 @@ export class ViewRun {
     }
   }
 
+  /** Serves calls and runs the main loop until this view ends. */
   private async work(): Promise<ViewRunOutcome> {
     const { membership, lifecycle, prover, monitor } = this;
     const change = membership.options.failFast === true ? null : this.change;
@@ -398,6 +405,8 @@ export class ViewRun {
       membership.options.memberTtlMs / 2,
       isQuick ? CALLER_LISTING_MS : Infinity,
     );
+    // `calling` lists the ranks that are making calls. `mailed` is true if root has reported calls
+    // from outside the view.
     const { calling = [], mailed = false } = work.polling.all ?? {};
     const isAsked = membership.rank === 0 || mailed;
     return {
@@ -407,6 +416,7 @@ export class ViewRun {
     };
   }
 
+  /** Starts the RPC service for this view, with the built-in procedures and the program's own. */
   private openCalls(loop: MainLoop, work: ViewWork): CallService {
     const { membership, prover, lifecycle } = this;
     const { view, rank, incarnation, observation, own, peers, ports, control, options } =
@@ -447,8 +457,9 @@ export class ViewRun {
   }
 
   /**
-   * Returns E_EVICTED if a newer view has dropped this master. Eviction then replaces `first` as
-   * the cause, because the others may have taken over this master's work and removed its files.
+   * Returns E_EVICTED if a newer view has dropped this master. Eviction then replaces `first`, the
+   * error that first made this master fail, as the cause, because the others may have taken over
+   * this master's work and removed its files.
    */
   async eviction(first: FlockstepError): Promise<FlockstepError | null> {
     const { ports } = this.membership;

@@ -14,6 +14,7 @@
  * makes the other members' operations fail, so they return too.
  *
  * A lone member need not share its states, so they stay in the client unless they must be stored.
+ * Such a state is said to be held.
  */
 import { FlockstepError, boundedText, knownCode, hasCode } from '../../../base/errors/errors.ts';
 import { contentDigest } from '../../../base/records/content.ts';
@@ -73,6 +74,7 @@ interface Setback {
    * change may have caused the failure, so `failure` is not reported and the round is retried.
    */
   readonly roster: Roster;
+  /** The failure to report to the other members at the meeting. */
   readonly failure?: IterationFailure;
   /** The name of an unreadable state file from an earlier round. */
   readonly damaged?: string;
@@ -80,9 +82,14 @@ interface Setback {
   readonly isAfterLast?: boolean;
 }
 
+/**
+ * Whether a group operation failed as a consequence of something that happened elsewhere: the
+ * membership changed (`view`), or another member failed or began a recovery (`broken`).
+ */
 const isConsequence = (error: unknown): boolean =>
   hasCode(error, 'E_EXCHANGE') && ['view', 'broken'].includes(String(error.details.reason));
 
+/** Converts an error for the status message of a meeting. Rethrows an unexpected error. */
 const failureOf = (error: unknown): IterationFailure => {
   if (!isExpectedFailure(error)) throw error;
   const message = boundedText(error.message);
@@ -99,6 +106,7 @@ export class Computation {
   wait: OperationWait;
   /** The state of the current round, or the final state once the computation has finished. */
   state: State = { round: 0 };
+  /** Rank 0's duties. Every member has this object, because any member may become rank 0. */
   readonly leader: Leader;
   private readonly context: ComputationContext;
   private readonly iterateCall: IterateCall;
@@ -108,6 +116,7 @@ export class Computation {
   private readonly operations = new Set<OperationWait>();
   /** Whether one of `operations` has failed because of another member since the last meeting. */
   private isDisturbed = false;
+  /** The sequence number of the recovery that began the last meeting. */
   private recovery = 0;
 
   constructor(context: ComputationContext, iterateCall: IterateCall, wait: OperationWait) {
@@ -154,6 +163,10 @@ export class Computation {
     return { action: 'return', digest: digestOf(this.program, this.state) };
   }
 
+  /**
+   * Runs a group operation that the program's `step` started, and tracks it so that it can be
+   * cancelled if the round must be repeated.
+   */
   async inStep<T>(wait: OperationWait, perform: () => Promise<T>): Promise<T> {
     this.operations.add(wait);
     try {
@@ -174,6 +187,10 @@ export class Computation {
     for (const wait of this.operations) wait.cancel();
   }
 
+  /**
+   * The identity under which this call's files are stored: that of the stored computation that it
+   * continues, or its own if there is none.
+   */
   private continuedProgram(): IterationProgram {
     const { directory, epoch } = this.context.link;
     const { program, caller } = this.iterateCall;
@@ -209,7 +226,8 @@ export class Computation {
 
   /**
    * Adopts the stored final state if the computation has already finished, without involving the
-   * other members. `until` is called again, because the program may now want more rounds.
+   * other members. Waits up to `timeoutMs` for that state to become visible, and returns whether it
+   * was adopted. `until` is called again, because the program may now want more rounds.
    */
   private async *takeFinished(timeoutMs: number): Dialogue<boolean> {
     const { clock, notify } = this.context.agent;
@@ -256,6 +274,7 @@ export class Computation {
       this.refuse('a newer release of flockstep');
   }
 
+  /** The most recent record for this `iterate` call, if it holds this computation's final state. */
   private finishedRecord(): Iteration | null {
     const [newest] = this.records();
     const isOwn =
@@ -263,6 +282,11 @@ export class Computation {
     return isOwn && newest.isLast ? newest : null;
   }
 
+  /**
+   * Holds the meeting: recovers, exchanges statuses with all members and decides what to do next.
+   * Starts over if a membership change or another member's failure interrupts it. `setback` is null
+   * unless this member has just abandoned a round.
+   */
   private async meet(
     setback: Setback | null,
   ): Promise<{ roster: Roster; statuses: IterationStatus[]; verdict: MeetingDecision }> {
@@ -301,7 +325,7 @@ export class Computation {
 
   /**
    * Runs rounds with the members of `roster`. Returns null after the final round, or the reason for
-   * returning to the meeting.
+   * returning to the meeting. `damaged` names the state files that a member could not read.
    */
   private async *compute(roster: Roster, damaged: readonly string[]): Dialogue<Setback | null> {
     const { rosters } = this.context;
@@ -360,6 +384,10 @@ export class Computation {
     }
   }
 
+  /**
+   * Builds the state of `round` from the value that the client reported. A large value is stored in
+   * a file, which is moved into the state store.
+   */
   private async reportedState(round: number, { payload, packed }: IterateReport): Promise<State> {
     const { store } = this.context;
     const carried = await store.carry({ json: payload, packed }, INLINE_BYTES_MAX);
@@ -384,7 +412,10 @@ export class Computation {
     return report.error;
   }
 
-  /** Instructs the client to read a state and pass it to `until`. */
+  /**
+   * Makes `state` the current state, and instructs the client to read it and pass it to `until`.
+   * `crc32`, if given, is the checksum with which the client can verify the state's file.
+   */
   private async *offer(
     state: State,
     crc32?: number,
@@ -447,8 +478,9 @@ export class Computation {
   }
 
   /**
-   * Leaves the group and throws. If this member stayed and its program caught the error, the others
-   * would wait for it forever.
+   * Leaves the group and throws E_IN_USE, because the others run a different program. `difference`
+   * completes the phrase "this one has". If this member stayed and its program caught the error,
+   * the others would wait for it forever.
    */
   private refuse(difference: string): never {
     this.context.agent.leave();

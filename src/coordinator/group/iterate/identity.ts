@@ -9,6 +9,10 @@ import type { Iteration } from './records.ts';
 
 export type Identity = Pick<Iteration, 'program' | 'caller'>;
 
+/**
+ * The parts of an identity, and how messages refer to them. `position` is the ordinal number of the
+ * call in its program; the other parts are digests.
+ */
 const PART_NAMES = {
   position: 'number of earlier calls of iterate',
   first: 'first state',
@@ -29,6 +33,14 @@ export const STABLE_DIGEST_PREFIX = '=';
 const stableDigest = (part: Part, caller: Identity['caller']): string | undefined =>
   caller?.firstParts?.find(({ name }) => name === `${STABLE_DIGEST_PREFIX}${part}`)?.digest;
 
+/**
+ * Whether the first identity matches `other` in one part.
+ *
+ * The first state and the step function are compared through `caller` if it is set. They match
+ * those of either the program that started the other computation or the one that last ran it. If
+ * `other` comes from release 0.2.0, which computed these digests differently, `caller.legacy`
+ * supplies the digests in that form. With `compareCode: false`, any step function matches.
+ */
 const hasSame = (part: Part, { program, caller }: Identity, other: Identity): boolean => {
   const lasting = stableDigest(part, caller);
   if (lasting !== undefined && lasting === stableDigest(part, other.caller)) return true;

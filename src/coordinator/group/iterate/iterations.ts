@@ -32,6 +32,7 @@ export class Iterations {
    * next computation's identity, because it may use their final states.
    */
   private finished = { count: 0, digest: '' };
+  /** How many times the program has called `iterate`, including calls that failed. */
   private calls = 0;
 
   constructor(context: ComputationContext) {
@@ -47,6 +48,10 @@ export class Iterations {
     return { round: state.round + 1, members: leader.members, storedRound: stored.round, at };
   }
 
+  /**
+   * Returns the program's next instruction. A request with a `program` field starts a computation;
+   * any other request reports the result of the previous instruction.
+   */
   async answer(request: IterateReport, wait: OperationWait): Promise<AgentMessageOf<'iterated'>> {
     const { program } = request;
     const running = program ? this.begin(program, request, wait) : this.running;
@@ -113,6 +118,8 @@ export class Iterations {
     const [newest] = unlessFailing(() => readNewestRecords(link.directory, link.epoch)) ?? [];
     const isRunning =
       newest?.isLast === false && newest.failure === undefined && rosters.has(newest.incarnation);
+    // If this member has an unfinished `iterate` call behind it, the collective did not come before
+    // `iterate`, so the message below would be wrong.
     if (!isRunning || this.calls > this.finished.count) throw error;
     throw new FlockstepError(
       error.code,

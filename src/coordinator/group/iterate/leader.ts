@@ -14,10 +14,13 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 import type { GroupContext } from '../context.ts';
 import type { Roster } from '../rosters.ts';
 
+/** The identity and options of one call of `iterate` by this member's program. */
 export interface IterateCall extends Identity {
+  /** Compares the variables that `step` uses with stored values and those of other members. */
   readonly used: UsedValueCheck;
   /** Whether the program can keep a state in its own memory until the agent requests it. */
   readonly canHold: boolean;
+  /** The minimum time between stored states. The final state is always stored. */
   readonly storeIntervalMs: number;
   /** The ordinal number of this call among the member's calls of `iterate`, starting at 1. */
   readonly call: number;
@@ -28,6 +31,7 @@ export class Leader {
   members = 0;
   private readonly context: GroupContext;
   private readonly iterateCall: IterateCall;
+  /** Null until this member first acts as rank 0, and again after a failed save. */
   private opened: StateStore | null = null;
   private storedAtMs = 0;
   /**
@@ -55,7 +59,8 @@ export class Leader {
   /**
    * Returns the state that the next round starts from. `held` is this member's current state, which
    * may be newer than the stored one. No other member can have a newer state, because rank 0 is the
-   * oldest member.
+   * oldest member. `damaged` names the state files that a member could not read; those states are
+   * skipped.
    */
   async resume(
     program: IterationProgram,
@@ -121,6 +126,10 @@ export class Leader {
     await this.opened?.saveFailure(text).catch(ignoreFailure);
   }
 
+  /**
+   * Takes over the state store, and tells the user whether the computation resumes or restarts.
+   * `held` is this member's current state.
+   */
   private async open(program: IterationProgram, { view }: Roster, held: State): Promise<void> {
     const { link, agent } = this.context;
     const { clock, notify } = agent;

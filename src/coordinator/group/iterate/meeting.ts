@@ -7,6 +7,7 @@ import type { IterationMessage } from '../../../base/records/generated/iteration
 import { differenceOf } from './identity.ts';
 import type { IterationProgram } from './records.ts';
 
+/** The message that each member sends in a meeting. Its type on the wire is `standing`. */
 export type IterationStatus = Extract<IterationMessage, { type: 'standing' }>;
 export type IterationFailure = NonNullable<IterationStatus['failure']>;
 
@@ -20,7 +21,9 @@ export type MeetingDecision =
    * already finished this member's computation.
    */
   | { readonly kind: 'behind' }
+  /** This member runs a different program and must leave. `difference` describes how. */
   | { readonly kind: 'refused'; readonly difference: string }
+  /** The member with this rank failed, which ends the computation for all members. */
   | { readonly kind: 'failed'; readonly rank: number; readonly failure: IterationFailure };
 
 /**
@@ -33,8 +36,9 @@ export const decideAfterMeeting = (
   own: IterationStatus,
 ): MeetingDecision => {
   const failures = statuses.flatMap(({ failure }, rank) => (failure ? { rank, failure } : []));
-  // A member that cannot read the state makes the others' collective fail. Ignore those secondary
-  // failures, because all members will fall back to an earlier state.
+  // Prefer an original failure to one that is only a consequence of another member's problem. A
+  // member that cannot read the state makes the others' collective fail. Ignore those secondary
+  // failures altogether, because all members will fall back to an earlier state.
   const isDamaged = statuses.some(({ damaged }) => damaged !== undefined);
   const cause = failures.find(({ failure }) => !failure.isConsequence);
   const failed = isDamaged ? cause : (cause ?? failures[0]);

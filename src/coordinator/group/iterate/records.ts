@@ -24,6 +24,7 @@ export type State = Iteration['state'];
 export interface ListedFiles {
   /** The numbers of the stored records, the highest first. */
   readonly numbers: readonly number[];
+  /** The names of the files that hold large states, without the key prefix. */
   readonly values: readonly string[];
 }
 

@@ -39,6 +39,7 @@ export interface StoreContext extends Identity, Pick<MemberLink, 'directory' | '
   readonly clock: Clock;
   /** A view in which this member is rank 0. */
   readonly view: number;
+  /** The ordinal number of this `iterate` call on this member. It orders records of one view. */
   readonly call: number;
   readonly notify: (text: string) => void;
 }
@@ -54,7 +55,9 @@ export class StateStore {
   stored: readonly StoredIterationState[] = [];
   private readonly context: StoreContext;
   private readonly key: string;
+  /** The names of the known state files, which `sweep` removes once they are obsolete. */
   private readonly values = new Set<string>();
+  /** The number of the last record that this member found or tried to create. */
   private number = 0;
   private hasMarkedCapability = false;
 
@@ -112,6 +115,7 @@ export class StateStore {
     await this.context.directory.move(`${layout.payloads}/${file}`, this.valuePath(file));
   }
 
+  /** Discards the stored states whose value is in this file, because it is damaged. */
   forget(file: string): void {
     this.stored = this.stored.filter(({ state }) => stateValueFile(state) !== file);
   }
@@ -131,12 +135,14 @@ export class StateStore {
 
   /**
    * Writes a record under the next number. Returns false if another member has already used that
-   * number or a higher one.
+   * number or a higher one. `failure` describes the exception that ended the computation.
    */
   private async append(stored: StoredIterationState, failure?: string): Promise<boolean> {
     const { directory, id, view, call, program, caller } = this.context;
     const { state, isLast, members, at, used } = stored;
     const head = { schema: 'flockstep-iteration-v1', program, incarnation: id, view, call };
+    // Older releases do not know the fields `caller`, `used` and `failure`. Before the first record
+    // that has them, mark the directory as requiring the `described-states` capability.
     const isDescribed = (caller ?? used ?? failure) !== undefined;
     if (isDescribed && !this.hasMarkedCapability) {
       await directory.makeDirectory(capabilityMark('described-states'));

@@ -19,6 +19,7 @@ const LIST_BYTES_MAX = 16 * 1024;
  * the advice that follows the list must fit too.
  */
 const CLAUSES_CHARACTERS_MAX = 380;
+/** The name under which the step function itself appears in the list of variables. */
 const STEP = 'the step function';
 const NUMBER_OR_BOOLEAN = /^(true|false|nan|[-+]?(inf(inity)?|[\d.]+(e[-+]?\d+)?))$/i;
 
@@ -48,9 +49,13 @@ const listed = (clauses: readonly string[]): string => {
   return [...shown, ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 };
 
+/** The phrases of a warning, which depend on what the values are compared with. */
 interface Wording {
+  /** Describes the other value, if both values can be shown. */
   readonly withTexts: (other: string) => string;
+  /** Says that the value differs, if the values cannot be shown. */
   readonly withoutTexts: string;
+  /** Completes the advice "include this value in `version`". */
   readonly purpose: string;
   /**
    * The notice shown instead of a warning when the step function differs and `compareCode: false`

@@ -20,6 +20,7 @@ export interface HeldNamedLock {
   /** The id of the program's request. */
   readonly id: number;
   readonly name: string;
+  /** The fencing token: a number that increases with each grant of the lock. */
   readonly token: number;
   readonly sinceMs: number;
 }
@@ -34,6 +35,7 @@ const leavingError = (name: string): FlockstepError =>
   new FlockstepError('E_INTERRUPTED', `${describeLock(name)}: this member is leaving the group`);
 
 export class NamedLocks {
+  /** Answers the lock calls of other members. */
   readonly procedure: Procedure;
   /** The view in which the program last acquired a lock, or 0. */
   lastGrantView = 0;
@@ -93,6 +95,7 @@ export class NamedLocks {
     const { id, name, deadlineMs, inside = [] } = lock;
     if (this.requests.has(id))
       refuseUsage(`request id ${id} cannot be reused until the lock that it requested is released`);
+    // `inside` lists the ids of the requests whose blocks enclose this request.
     if (inside.some((outer) => this.holdings.get(outer)?.name === name))
       refuseUsage(
         `${describeLock(name)} was requested by code that already holds it; locks are not reentrant`,

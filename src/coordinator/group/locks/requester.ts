@@ -13,10 +13,18 @@ import type { GroupContext } from '../context.ts';
 import { callLockProcedure, LOCK_BATCH_MAX, type LockCallOf } from './calls.ts';
 import type { LockDecision } from './rules/table.ts';
 
+/**
+ * Why a request was refused:
+ * - `busy`: the lock is held, and the request may not wait.
+ * - `exhausted`: root has run out of fencing tokens.
+ * - `unsupported`: root runs a release without named locks.
+ */
 export type LockRefusal = 'busy' | 'exhausted' | 'unsupported';
 
 export interface NamedLockRequest {
+  /** Identifies the request among those of this member. */
   readonly serial: number;
+  /** The digest of the lock's name. */
   readonly key: string;
   readonly mayWait: boolean;
   /** The fencing token that root assigns when it queues the request. Null until then. */
@@ -35,7 +43,9 @@ export class LockRequester {
   private readonly context: GroupContext;
   /** The requests that hold a lock or wait for one, in the order of their serial numbers. */
   private readonly requests = new Map<number, NamedLockRequest>();
+  /** The requests on which root has made no decision yet. */
   private readonly unanswered = new Set<NamedLockRequest>();
+  /** The requests that root has queued but not yet granted. */
   private readonly queued = new Set<NamedLockRequest>();
   /** The removals that root has not acknowledged, by serial number. */
   private readonly removals = new Map<number, Deferred>();
@@ -45,6 +55,7 @@ export class LockRequester {
    */
   private lastGrants: number[] = [];
   private lastSerial = 0;
+  /** The sequence number of the last `update`, by which root recognizes stale ones. */
   private lastSequence = 0;
   private isUpdating = false;
   private isWatching = false;
@@ -75,9 +86,10 @@ export class LockRequester {
   }
 
   /**
-   * Reports this member's requests to a new root. First waits until this member has entered the new
-   * root's view, from which point it ignores replies from the previous root. Otherwise a late reply
-   * could grant a lock that is missing from the report.
+   * Reports this member's requests to a new root, one batch per call, starting after the serial
+   * number `after`. First waits until this member has entered the new root's view, from which point
+   * it ignores replies from the previous root. Otherwise a late reply could grant a lock that is
+   * missing from the report.
    */
   async report({ view, after }: LockCallOf<'report'>, signal: AbortSignal): Promise<LockReply> {
     await this.context.rosters.reach(view, signal);

@@ -32,9 +32,16 @@ export type LifecycleStage =
   | 'changing'
   /** No work is left for this master; the final statistics are exchanged. */
   | 'finishing'
+  /** This master is shutting down after a failure. */
   | 'failing';
 
-/** The stop requests, from weakest to strongest. A stronger request replaces a weaker one. */
+/**
+ * The stop requests, from weakest to strongest. A stronger request replaces a weaker one.
+ * - `leave`: this master finishes its running commands and exits; the job continues.
+ * - `leave-now`: like `leave`, but the commands are killed.
+ * - `drain`: all masters finish their running commands and exit.
+ * - `now`: like `drain`, but the commands are killed.
+ */
 export const STOP_REQUESTS = ['none', 'leave', 'leave-now', 'drain', 'now'] as const;
 export type StopRequest = (typeof STOP_REQUESTS)[number];
 
@@ -63,12 +70,14 @@ export interface LifecycleState {
 }
 
 export type LifecycleEvent =
+  /** The lock is proved and the job is open in the current view. */
   | { readonly kind: 'proved' }
   /**
    * The proof is no longer valid, although the lock has not failed: a member did not answer, the
    * proof expired or this master was stalled. `expectsViewChange` is true if a proof in a later
    * view could succeed, because a dead member may be evicted or the file server may recover. If
-   * `cause` has the code E_EVICTED, this master may have lost its leases.
+   * `cause` has the code E_EVICTED, this master may have lost its leases. `untilMs` is the deadline
+   * for the next view.
    */
   | {
       readonly kind: 'proof-lost';
@@ -76,13 +85,16 @@ export type LifecycleEvent =
       readonly untilMs: number;
       readonly expectsViewChange: boolean;
     }
+  /** A newer view that includes this master has been seen. */
   | { readonly kind: 'superseded' }
+  /** This master has moved to that newer view. */
   | { readonly kind: 'entered' }
   /** Pauses any work that is still running from the previous view. */
   | { readonly kind: 'halted' }
   | { readonly kind: 'stop-requested'; readonly stopRequest: StopRequest }
   | { readonly kind: 'finished' }
   | { readonly kind: 'failed'; readonly cause: LifecycleCause }
+  /** Reports the current time, so that a suspension can expire. */
   | { readonly kind: 'time'; readonly nowMs: number };
 
 /** Effects are applied synchronously and in order. */
@@ -169,6 +181,7 @@ const suspend = (
   { cause, untilMs, expectsViewChange }: Extract<LifecycleEvent, { kind: 'proof-lost' }>,
 ): MasterStep => {
   const suspension = { cause, untilMs };
+  // A further loss of the proof can extend the deadline, but the first cause is kept.
   if (state.stage === 'suspended')
     return untilMs > (state.suspension?.untilMs ?? 0)
       ? unchanged({ ...state, suspension: { ...(state.suspension ?? suspension), untilMs } })

@@ -20,12 +20,16 @@ export interface PollFacts {
   readonly waitedMs: number;
   /** The minimum polling interval, which grows with the number of members. */
   readonly floorMs: number;
+  /**
+   * Null unless the view has many members. `rootSilentMs` is the time since root's last heartbeat.
+   * `awaitsItems` is true while a worker is waiting for inputs to be added to the ledger.
+   */
   readonly largeView: { readonly rootSilentMs: number; readonly awaitsItems: boolean } | null;
 }
 
 /**
- * The interval until the next poll. Root has a higher upper bound, because each of its polls reads
- * a file from every member.
+ * The interval until the next poll. It is at most `beatMs` for root and `pollMs` for the others.
+ * Root has the higher upper bound, because each of its polls reads a file from every member.
  */
 export const pollIntervalFor = ({ beatMs, pollMs }: MemberIntervals, facts: PollFacts): number => {
   const { isRoot, largeView } = facts;

@@ -17,6 +17,7 @@ import type { Frame } from '../../../base/records/record-kinds.ts';
 
 /** Stored in root's register under the key `probe`. */
 export type Ballot = NonNullable<Frame['probe']>;
+/** A peer's answer to a ballot. It counts as "yes" if `idle` is true. */
 export type Vote = NonNullable<Frame['vote']>;
 
 /** This master's own state. */
@@ -35,6 +36,16 @@ export interface PeerState extends OwnState {
   readonly vote: Vote | null;
 }
 
+/**
+ * Root's state in the protocol:
+ * - `open`: there is no ballot, and root is free to work.
+ * - `preparing`: root is frozen and is collecting votes.
+ * - `committing`: all votes were "yes", and root is waiting for the peers to confirm the commit.
+ * - `done`: all peers have confirmed it.
+ * - `conflict`: a peer retracted its vote after the commit. `text` is the error message.
+ *
+ * `token` identifies the ballot, and `ledger` is the digest of the positions being voted on.
+ */
 export type RootGate =
   | { readonly state: 'open' }
   | { readonly state: 'preparing'; readonly token: string; readonly ledger: string }
@@ -46,6 +57,7 @@ export interface RootStep {
   readonly gate: RootGate;
   /** The ballot to write to root's register; undefined leaves it unchanged. */
   readonly ballot?: Ballot;
+  /** True to freeze this master and false to unfreeze it; undefined leaves it unchanged. */
   readonly freeze?: boolean;
 }
 
@@ -122,6 +134,13 @@ const countCommits = (
   return { gate: { ...gate, state: 'done' } };
 };
 
+/**
+ * A peer's state in the protocol:
+ * - `open`: the peer is free to work. `answered` is the token of the last ballot that it voted in,
+ *   so that it does not vote twice.
+ * - `prepared`: it has voted "yes" and is frozen.
+ * - `committed`: it has confirmed root's commit.
+ */
 export type PeerGate =
   | { readonly state: 'open'; readonly answered: string }
   | { readonly state: 'prepared'; readonly token: string; readonly ledger: string }
@@ -131,7 +150,9 @@ export const openPeerGate: PeerGate = { state: 'open', answered: '' };
 
 export interface PeerStep {
   readonly gate: PeerGate;
+  /** The vote to write to the peer's register; undefined leaves it unchanged. */
   readonly vote?: Vote;
+  /** See `RootStep.freeze`. */
   readonly freeze?: boolean;
 }
 
