@@ -37,7 +37,12 @@ export const REPLIER_SETTINGS: ReplierSettings = {
   attemptsMax: 3,
 };
 
-/** Points in a replier's processing at which a test can stop the process. */
+/**
+ * Points in a replier's processing at which a test can stop the process. `pick` is when a call is
+ * taken from the inbox. `intent` is the record that a procedure with an external effect is about to
+ * run. `apply` performs a committed external effect, and `gone` removes the messages of a session
+ * that has ended.
+ */
 export type ReplierPoint =
   | PublisherPoint
   | 'pick'
@@ -58,6 +63,7 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
   readonly endpoint: string;
   /** The unique id of this master. */
   readonly incarnation: string;
+  /** The transport on which calls arrive and answers are published. */
   readonly mail: ReplierMail;
   /**
    * The durable log of the replier's state. If null, nothing survives a restart and no session is
@@ -65,6 +71,7 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
    */
   readonly journal: JournalPort | null;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
+  /** The shared secret that verifies calls and signs replies, or null if they are unsigned. */
   readonly key: ClusterKey;
   readonly procedures: readonly Procedure[];
   /** While this returns true, the replier accepts no calls. Default: never paused. */
@@ -80,6 +87,7 @@ export interface ReplierContext extends Pick<ControlPorts, 'random' | 'log'> {
    * still announcing it, which suggests that the first reply was lost.
    */
   readonly onReplayed?: () => void;
+  /** A test hook, called whenever the replier reaches a `ReplierPoint`. */
   readonly onPoint?: (point: ReplierPoint) => void;
 }
 

@@ -55,6 +55,7 @@ import {
 } from './replier-options.ts';
 import { doublingPauses, within } from '../../base/async/waiting.ts';
 
+/** The bounds of the backoff between attempts to reopen a failed journal. */
 const REOPEN_MS_MIN = 100;
 const REOPEN_MS_MAX = 5_000;
 /**
@@ -76,6 +77,7 @@ export interface ReplierStatistics {
   readonly sessions: number;
   /** Total size of the reply cache. */
   readonly cachedBytes: number;
+  /** The number of replies that are currently published. `refusals` is the same for refusals. */
   readonly replies: number;
   readonly refusals: number;
   /**
@@ -83,6 +85,7 @@ export interface ReplierStatistics {
    * under its name.
    */
   readonly conflicts: number;
+  /** How many incoming messages were moved out of the inbox, so that they are not read again. */
   readonly setAside: number;
 }
 
@@ -98,6 +101,7 @@ export class Replier {
   private generation: ReplierGeneration | null = null;
   private failure: unknown = null;
   private expiryAtMs = 0;
+  /** Interrupts the current wait in `run`, so that it polls again at once. */
   private wake: (() => void) | null = null;
 
   constructor(context: ReplierContext) {
@@ -206,6 +210,7 @@ export class Replier {
     if (generation !== null) void generation.commit(setTarget(generation.state, session, target));
   }
 
+  /** Makes a session refuse new calls above the target set by `setTarget`. */
   enforce(session: string): void {
     const { generation } = this;
     if (generation !== null) void generation.commit(enforce(generation.state, session));
@@ -310,6 +315,7 @@ export class Replier {
 
   // --- Requests ---
 
+  /** Runs, answers, defers or sets aside one incoming call, as `admit` decides. */
   private take(generation: ReplierGeneration, picked: DueCall, nowMs: number): void {
     const { from, name, isStable } = picked;
     // An earlier call in this poll may have ended the generation.
@@ -322,6 +328,8 @@ export class Replier {
       case 'silent':
         return this.inbox.defer(from, name, nowMs);
       case 'answer':
+        // The call is malformed, but its file may still be being written. Cancel the refusal, and
+        // read the file again later.
         if (admission.answer.mayGrow && !isStable) {
           refusalWithdrawn(generation.state, from, name);
           return this.inbox.torn(from, name, nowMs);
@@ -346,6 +354,11 @@ export class Replier {
     };
   }
 
+  /**
+   * Runs an admitted request. `intent` is empty unless the request has a step that must never run
+   * twice. It then holds the change that marks the slot as running, which must be durable before
+   * any step starts, so that crash recovery knows that the step may have run.
+   */
   private execute(
     generation: ReplierGeneration,
     run: RequestRun,
@@ -373,6 +386,7 @@ export class Replier {
     this.ended(generation, run, await runSteps(this.stepContext(generation), run));
   }
 
+  /** Answers a request that has stopped running, or schedules its call to be evaluated again. */
   private ended(generation: ReplierGeneration, run: RequestRun, end: RequestRunOutcome): void {
     if (generation.hasEnded) return;
     const { from, name } = run;
@@ -419,6 +433,7 @@ export class Replier {
     this.inbox.answered(to, name, as, this.context.clock.now());
   }
 
+  /** Removes the callers whose leases have expired, and schedules the next check. */
   private expire(generation: ReplierGeneration, nowMs: number): void {
     const { leaseMs, graceMs } = this.settings;
     for (const { clientId, principal } of generation.state.table.clients.values())
@@ -457,12 +472,14 @@ export class Replier {
 
   // --- Helpers ---
 
+  /** Registers a background task for `settled` to wait for. If it rejects, the replier fails. */
   private track(task: Promise<void>): void {
     const tracked = task.catch((error: unknown) => this.fail(error));
     this.tasks.add(tracked);
     void tracked.then(() => this.tasks.delete(tracked));
   }
 
+  /** Notifies the test hook, if any, that processing has reached `point`. */
   private reach(point: ReplierPoint): void {
     this.context.onPoint?.(point);
   }

@@ -40,6 +40,7 @@ import type { ControlPorts } from '../../base/ports/master.ts';
 
 export interface RequesterOutbox {
   readonly journal: JournalPort;
+  /** The unique id of this master, under which it opens the journal. */
   readonly incarnation: string;
   /** Above this size the outbox is compacted to a snapshot. */
   readonly bytesMax: number;
@@ -48,11 +49,13 @@ export interface RequesterOutbox {
 }
 
 export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'> {
+  /** The name by which the peer addresses this caller, such as `rank-0`. */
   readonly endpoint: string;
+  /** The endpoint name of the callee. */
   readonly peer: string;
   readonly epoch: string;
   readonly mail: MailPort;
-  /** Default: the endpoint itself. */
+  /** The identity to present in each call's credential. Default: the endpoint name. */
   readonly principal?: Principal;
   /** The host name in the credential, for diagnostics only. */
   readonly machine?: string;
@@ -61,7 +64,9 @@ export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'>
    * replies are ignored.
    */
   readonly key?: ClusterKey;
+  /** The session limits to ask the peer for. Default: `REQUESTED_LIMITS`. */
   readonly limits?: Partial<SessionLimits>;
+  /** Asks the peer to journal the session, so that it survives a restart of the peer. */
   readonly persistent?: boolean;
   readonly timing?: Partial<RequesterTiming>;
   readonly outbox?: RequesterOutbox | undefined;
@@ -71,9 +76,14 @@ export interface RequesterOptions extends Pick<ControlPorts, 'clock' | 'random'>
 
 export interface RequesterCallOptions {
   readonly signal?: AbortSignal | undefined;
+  /** A timeout, counted from the time of the call. Default: no limit. */
   readonly deadlineMs?: number | undefined;
   /** The call is safe to execute twice, so it is resent after its session is lost. */
   readonly guarded?: boolean;
+  /**
+   * Whether the reply must be cached. If so, the callee fails a request whose reply is too large to
+   * cache. Otherwise, it sends such a reply without caching it. Default: true.
+   */
   readonly cacheThis?: boolean;
 }
 
@@ -102,9 +112,12 @@ export class Requester {
   readonly config: RequesterConfig;
   private readonly options: RequesterOptions;
   private currentState: RequesterState;
+  /** When the state machine needs its next timer event, or Infinity if it needs none. */
   private wakeAt = Infinity;
   private lastId = 0;
+  /** For each unsettled call, by id, the function that resolves its promise. */
   private readonly waiting = new Map<number, (outcome: CallOutcome) => void>();
+  /** The unsettled calls that a previous process sent, by id. */
   private readonly resumed = new Map<number, ResumedCall>();
   /** Serializes sends and withdrawals that have the same message name. */
   private readonly names = new SerialQueue();
@@ -113,7 +126,9 @@ export class Requester {
   private flushing: Promise<void> | null = null;
   private looping: Promise<void> = Promise.resolve();
   private isLooping = false;
+  /** When the current `pause` is due to end, or -Infinity outside a pause. */
   private pausedUntil = -Infinity;
+  /** Ends the current `pause` early. */
   private nudge: () => void = () => {};
   private mailWait: { readonly promise: Promise<void>; readonly until: number } | null = null;
   /**
@@ -122,6 +137,7 @@ export class Requester {
    */
   private readonly ignoredAnswers = new Map<string, string>();
   private readonly closing = new AbortController();
+  /** Settles when the outbox has been opened. Null once it is open, or if there is none. */
   private ready: Promise<void> | null;
   /** The latest mail or outbox error, for diagnostics. */
   lastError = '';
@@ -202,6 +218,7 @@ export class Requester {
     };
   }
 
+  /** Opens the outbox, and resumes the session and the calls that are recorded in it. */
   private async open(outbox: RequesterOutbox): Promise<void> {
     const { contents } = await outbox.journal.open(outbox.incarnation);
     const recovered = recoverOutbox(this.config, contents.lines, contents.isCut);
@@ -295,6 +312,10 @@ export class Requester {
     return journal.replace(snapshotLines(this.config, this.state));
   }
 
+  /**
+   * Tries to reopen the outbox after a failed write, until it succeeds. Returns false if the
+   * requester closed instead.
+   */
   private async reopen(outbox: RequesterOutbox, first: unknown): Promise<boolean> {
     let error = first;
     while (!this.state.closed) {
@@ -336,6 +357,7 @@ export class Requester {
     if (outcome === 'conflict') this.dispatch({ kind: 'conflict', name });
   }
 
+  /** Runs a mail operation after all earlier ones on the same message name. */
   private chain(name: string, operation: () => Promise<void>): void {
     this.names.run(operation, name).catch((error: unknown) => {
       ignoreFailure(error);
@@ -344,6 +366,7 @@ export class Requester {
     });
   }
 
+  /** Reads answers and fires timer events for as long as the state machine is waiting for any. */
   private async loop(): Promise<void> {
     const { clock } = this.options;
     try {

@@ -29,17 +29,21 @@ import type { ReplierGeneration } from './replier-generation.ts';
 import type { ReplierPoint } from './replier-options.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
+/** The bounds of the backoff between attempts to apply a `marked` effect. */
 const APPLY_MS_MIN = 100;
 const APPLY_MS_MAX = 5_000;
 
 export interface StepContext {
+  /** The replier's state and journal, valid until the journal is closed or fails. */
   readonly generation: ReplierGeneration;
   readonly procedures: ReadonlyMap<string, Procedure>;
   readonly clock: Pick<Clock, 'now' | 'sleep'>;
   readonly log: Log;
+  /** How many times a request may throw before it gets SERVERFAULT instead of being retried. */
   readonly attemptsMax: number;
   /** Records that a step of this request threw, and returns how often that has happened. */
   readonly threw: (run: RequestRun) => number;
+  /** Notifies the test hook, if any, that processing has reached `point`. */
   readonly reach: (point: ReplierPoint) => void;
 }
 
@@ -145,6 +149,7 @@ const afterThrow = (
   return null;
 };
 
+/** Waits for an asynchronous step, records its outcome, and runs the remaining steps. */
 const continueAfter = async (
   work: StepContext,
   run: RequestRun,

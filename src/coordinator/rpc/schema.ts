@@ -9,6 +9,7 @@
 import { FlockstepError, boundedText, messageOf } from '../../base/errors/errors.ts';
 import type { Validate } from './rules/procedure.ts';
 
+/** Compiles a schema. Throws E_USAGE if it is invalid; `what` names the schema in that error. */
 export type CompileSchema = (schema: object, what: string) => Validate;
 
 const refused = (what: string, why: string): FlockstepError =>

@@ -140,6 +140,7 @@ export interface CallServiceContext extends MailContext {
   readonly peers: Peers;
   readonly ports: CallPorts &
     Pick<ControlPorts, 'directory' | 'clock' | 'random' | 'wakeup' | 'log' | 'outages'>;
+  /** Accumulates this master's call counters across views. */
   readonly tally: CallTally;
   readonly procedures: readonly Procedure[];
   readonly persistent: boolean;
@@ -288,6 +289,7 @@ export class CallService implements Calls {
     return peer;
   }
 
+  /** Returns the requester for `peer`, creating it on first use. */
   private requester(peer: string): Requester {
     const known = this.requesters.get(peer);
     if (known !== undefined) return known;
@@ -343,6 +345,7 @@ export class CallService implements Calls {
     }
   }
 
+  /** Starts the replier, and serves calls until this service closes. */
   private async reply(): Promise<void> {
     const { epoch, incarnation, ports, drainMs, tally } = this.context;
     await this.mail.open();

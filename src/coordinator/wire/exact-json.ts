@@ -31,6 +31,7 @@ export const validateJsonNumbers = (json: string): string | null => {
   return null;
 };
 
+/** A `JSON.stringify` replacer that throws for values that would become `null` or `{}`. */
 const refuseLost = (_key: string, value: unknown): unknown => {
   if (typeof value === 'number' && !Number.isFinite(value))
     throw new Error(`JSON cannot represent ${value}`);
@@ -39,7 +40,7 @@ const refuseLost = (_key: string, value: unknown): unknown => {
   return value;
 };
 
-/** Throws E_USAGE for a value that JSON cannot hold. */
+/** Serializes a request to the agent. Throws E_USAGE for a value that JSON cannot hold. */
 export const exactJson = (request: { readonly type: string }): string => {
   try {
     return JSON.stringify(request, refuseLost);
@@ -48,6 +49,10 @@ export const exactJson = (request: { readonly type: string }): string => {
   }
 };
 
+/**
+ * Matches an escaped surrogate pair. It also consumes escaped backslashes, so that their second
+ * character is not mistaken for the start of an escape.
+ */
 const ESCAPE = /\\u(d[89ab][0-9a-f]{2})\\u(d[c-f][0-9a-f]{2})|\\\\/gi;
 
 /**

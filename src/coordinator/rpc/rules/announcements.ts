@@ -26,6 +26,7 @@ export interface WaitingMail {
   readonly envelope: string | null;
   /** The size of the encoded message. */
   readonly bytes: number;
+  /** Whether the message's file has been written, so that an announcement can point to it. */
   readonly hasFile: boolean;
   /**
    * Keeps the message inline even if that leaves later messages without space. Set once it has been
@@ -44,9 +45,11 @@ export const ANNOUNCEMENTS_MAX = 4096;
  */
 const CROWDED_ENTRIES = 80;
 
+/** Whether a frame, given its `calls` field, may have had no space for some announcements. */
 export const isCrowded = (calls: unknown): boolean =>
   Array.isArray(calls) && calls.length >= CROWDED_ENTRIES;
 
+/** The size of an announcement's JSON without its values. */
 const KEYS_BYTES = '{"peer":"","kind":"","name":"","envelope":},'.length;
 const NO_ENVELOPE_BYTES = 'null'.length;
 /** The brackets of the list. */
@@ -127,8 +130,8 @@ export const chooseAnnouncements = <M extends WaitingMail>(
   const needsFile: M[] = [];
   const waiting: M[] = [];
   let leftBytes = roomBytes - LIST_BYTES;
-  // An inline envelope gets at most half the space, so that an answer's announcement fits beside the oldest
-  // call.
+  // An inline envelope gets at most half the space, so that an answer's announcement fits beside
+  // the oldest call.
   const inlineBytesMax = Math.floor(leftBytes / 2);
   // Reserve enough space for every later message to be announced as a reference to a file. Writing
   // a file is faster than waiting for another message to be withdrawn.

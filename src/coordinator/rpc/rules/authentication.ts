@@ -98,6 +98,7 @@ const RANK_ENDPOINT = /^rank-(0|[1-9][0-9]{0,9})$/;
 export const mayUse = (principal: Principal, endpoint: string): boolean =>
   principal.id === endpoint || (!RANK_ENDPOINT.test(endpoint) && !RANK_ENDPOINT.test(principal.id));
 
+/** Prefixed to the signed text, so that an HMAC made for another purpose is never a verifier. */
 const DOMAIN = 'flockstep-call-verifier-v1\0';
 
 type Envelope = UnsealedCall | UnsealedReply | Bulletin;

@@ -14,8 +14,9 @@ const ENDPOINT = 'group';
 type Body = object | string;
 
 /**
- * `number` increases with each of the member's bulletins and is part of the name, so that a reader
- * can recognize a bulletin that it has already seen.
+ * Signs a bulletin and wraps it in an announcement, an entry for the `calls` field of the member's
+ * state. `number` increases with each of the member's bulletins and is part of the name, so that a
+ * reader can recognize a bulletin that it has already seen.
  */
 export const announcementOfBulletin = (
   { from, number, body }: { readonly from: string; readonly number: number; readonly body: Body },

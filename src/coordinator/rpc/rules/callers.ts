@@ -19,6 +19,10 @@ const ENDPOINT = 'all';
 
 const entriesOf = (calls: unknown): readonly unknown[] => (Array.isArray(calls) ? calls : []);
 
+/**
+ * Encodes the list as an entry for the `calls` field of root's state. The entry's name is derived
+ * from `root`.
+ */
 export const announcementOfPairs = (root: string, pairs: Pair[]): MailAnnouncement => ({
   peer: ENDPOINT,
   kind: 'call',

@@ -24,11 +24,14 @@ export const RPC_VERSION = 2;
 /** The RPC program number: 0x20 followed by 'FLK', in RFC 5531's user-defined range. */
 export const PROGRAM = 0x2046_4c4b;
 export const PROGRAM_VERSION = 1;
+/** The ONC RPC procedure that does nothing, and so serves as a ping. */
 export const PROCEDURE_NULL = 0;
+/** The ONC RPC procedure that runs a call's list of steps, like NFSv4's COMPOUND. */
 export const PROCEDURE_STEPS = 1;
 
 /** The identity of a caller. The credential's machine name is not part of it. */
 export interface Principal {
+  /** The kind of credential that named the caller: a `CREDENTIAL` value (authentication.ts). */
   readonly flavor: number;
   readonly id: string;
   readonly groups: readonly string[];
@@ -74,6 +77,7 @@ export const workDigestOf = (
 export const sealCall = (body: Omit<Call, 'digest'>): string => sealText(body);
 export const sealReply = (body: Omit<Reply, 'digest'>): string => sealText(body);
 
+/** Parses and verifies a call. Pass the parsed `text` as `source`, if available, to save work. */
 export const parseSealedCall = (text: string, source?: object): Opened<Call> =>
   parseSealedRecord(text, CALL, source);
 export const parseSealedReply = (text: string, source?: object): Opened<Reply> =>

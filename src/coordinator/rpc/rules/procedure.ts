@@ -37,8 +37,10 @@ export type ProcedureOutcome =
   | { readonly ok: false; readonly text: string; readonly result?: object };
 
 export interface CallContext {
+  /** The caller's endpoint name, such as `rank-0`. */
   readonly from: string;
   readonly mark: Mark;
+  /** Aborted when the callee starts to shut down, so that the procedure can finish early. */
   readonly signal: AbortSignal;
 }
 
@@ -89,6 +91,7 @@ export interface MarkedProcedure extends ProcedureBase {
   ): Promise<{ outcome: ProcedureOutcome; effect: object | null }>;
   /** Performs the effect and stores the mark with it, atomically. It must be safe to call again. */
   apply(effect: object, mark: Mark): Promise<void>;
+  /** Whether `apply` has already stored this mark, in which case the effect is not repeated. */
   isApplied(effect: object, mark: Mark): Promise<boolean>;
 }
 

@@ -4,7 +4,10 @@
  */
 import { refuseUsage } from '../../../base/errors/errors.ts';
 
-/** For each element type: the typed array that stores it, and how many array entries one element takes. */
+/**
+ * For each element type: the typed array that stores it, and how many array entries one element
+ * takes.
+ */
 const ELEMENTS = {
   int8: [Int8Array, 1],
   uint8: [Uint8Array, 1],

@@ -55,10 +55,12 @@ export const isPlain = (value: object): boolean => {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
+/** Traverses one value, and collects its marks and arrays while building its JSON part. */
 class Walk {
   readonly marks: Mark[] = [];
   readonly arrays: Uint8Array[] = [];
   private readonly path: Path = [];
+  /** How many outer levels flockstep added around the program's value. Errors omit them. */
   private readonly wrappers: number;
 
   constructor(wrappers: number) {
@@ -135,6 +137,7 @@ class Walk {
     return this.mark({ ...mark, bytes: array.byteLength }, null);
   }
 
+  /** Adds a mark at the current path, and returns `json`, which stands in for the marked part. */
   private mark<T>(mark: Omit<Mark, 'path'>, json: T): T {
     this.marks.push({ path: [...this.path], ...mark });
     return json;
@@ -221,6 +224,7 @@ export const parseHeader = (line: Uint8Array): PackedHeader => {
   return header;
 };
 
+/** Parses a mark's `number`: a bigint in hex, or a float such as NaN or -Infinity. */
 const numberOf = (text: string): number | bigint => {
   if (text.startsWith('-')) return -numberOf(text.slice(1));
   return text.startsWith('0x') ? BigInt(text) : Number(text);
@@ -232,6 +236,10 @@ export const survivesJson = ({ type, number }: Mark): boolean => {
   return type === 'integer' && String(Number(numberOf(number))) === String(numberOf(number));
 };
 
+/**
+ * Rebuilds a part that was sent as raw bytes. The mark's `class` says what the sender had. A
+ * `scalar` is a single NumPy value, which becomes a number, bigint or boolean where possible.
+ */
 const arrayOf = (mark: Mark, buffer: ArrayBuffer): unknown => {
   const { dtype, shape = [] } = mark;
   if (dtype === undefined) {
@@ -286,9 +294,11 @@ export const assemble = (
 /** Rebuilds a value from chunks. The data is copied, so the caller may reuse each chunk. */
 export class Unpacker {
   private readonly bytes: number;
+  /** The pieces of the header line, until its newline arrives. */
   private readonly line: Uint8Array[] = [];
   private header: PackedHeader | null = null;
   private arrays: Uint8Array<ArrayBuffer>[] = [];
+  /** The array that is being filled. `offset` is the number of bytes that it has received. */
   private index = 0;
   private offset = 0;
 

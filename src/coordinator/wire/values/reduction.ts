@@ -43,12 +43,13 @@ const STANDARD_NAMES = {
 };
 
 /**
- * Passes the reducer only two arguments. `Array.reduce` would add an index and the array, which
- * breaks a function such as Math.max.
+ * Reduces `values` from left to right, passing the reducer only two arguments. `Array.reduce` would
+ * add an index and the array, which breaks a function such as Math.max.
  */
 export const reduce = <T>(values: readonly T[], reducer: Reducer<T>): T =>
   values.reduce((left, right) => reducer(left, right));
 
+/** A digest of the reducer's source, which shows whether two members passed the same function. */
 export const reducerDigest = <T>(reducer: Reducer<T>): string =>
   createHash('sha256')
     .update(`javascript ${String(reducer)}`)
@@ -62,7 +63,8 @@ export const reduceInIsolation = <T>(
   values: readonly T[],
   reducer: Reducer<T>,
 ): { readonly result: T } | null => {
-  // Among the standard globals, only `Math.random` would give each member a different result.
+  // Reject a reducer that may call `Math.random`. It is the only standard global that would give
+  // each member a different result.
   if (/\brandom\b/.test(String(reducer))) return null;
   let usesOuterVariable = false;
   // Called on any access to an outer variable. It sets a flag as well as throwing, because the

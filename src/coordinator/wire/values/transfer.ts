@@ -48,6 +48,7 @@ export type Outgoing = (options?: WriteOptions) => LineValue | Promise<LineValue
  * encoding.
  */
 export const INLINE_BYTES_MAX = 32 * 1024;
+/** Files are checksummed and written in parts of at most this size. */
 const PART_BYTES = 4 * 1024 * 1024;
 /**
  * If a packed value has more chunks than this, they are concatenated before writing, because each
@@ -118,7 +119,8 @@ export class Transfer {
 
   /**
    * Prepares a value for sending. Throws E_USAGE if it would not arrive unchanged, and E_BUDGET if
-   * it is too large.
+   * it is too large. `wrappers` is the number of outer levels that flockstep added around the
+   * program's value; they are omitted from the path in an error message.
    */
   prepare(value: unknown, inlineBytesMax = INLINE_BYTES_MAX, wrappers = 0): Outgoing {
     const parts = partsOf(value, wrappers);

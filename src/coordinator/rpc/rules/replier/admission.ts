@@ -67,6 +67,7 @@ import { renewLease } from './leases.ts';
  */
 export const STRAY_REFUSALS_MAX = 8;
 
+/** A call that has passed the RPC and authentication checks. `bytes` is its encoded size. */
 interface Admitted {
   readonly call: Call;
   readonly addressee: Addressee;
@@ -76,6 +77,7 @@ interface Admitted {
 
 const answerWith = (answer: ReplierAnswer): AdmissionDecision => ({ kind: 'answer', answer });
 
+/** Decides not to answer a message that is not a call to this replier, and counts it. */
 const noise = (state: ReplierState, reason: string): AdmissionDecision => {
   state.counters.noise += 1;
   return { kind: 'noise', reason };
@@ -161,6 +163,10 @@ const headerPositionError = (call: Call): RpcStatus | null => {
     : STATUS.OP_NOT_IN_SESSION;
 };
 
+/**
+ * Answers a call that has no session header. Only a ping, an empty call or a single step that
+ * manages clients and sessions is valid without one. Any other call is refused.
+ */
 const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): ReplierAnswer => {
   const { call, addressee } = admitted;
   if (call.procedure === PROCEDURE_NULL) return replied(state, addressee, null, null);
@@ -175,6 +181,7 @@ const answerOpening = (state: ReplierState, admitted: Admitted, nowMs: number): 
   return answer;
 };
 
+/** Evaluates a call against its slot: is it new, a retry or invalid? */
 const decisionOf = (
   state: ReplierState,
   admitted: Admitted,
@@ -184,6 +191,8 @@ const decisionOf = (
   const { call, addressee, bytes } = admitted;
   const { limits, enforcedHighest } = entry.record;
   const run = state.live.get(header.session)?.runs.get(header.slot);
+  // The table does not usually record that a slot is running, so an executing request takes
+  // precedence over the table's entry.
   const record: SlotRecord | null = run?.address
     ? { sequence: run.address.sequence, state: 'running', workDigest: run.workDigest, body: '' }
     : (entry.slots[header.slot] ?? null);
@@ -209,6 +218,7 @@ const decisionOf = (
   );
 };
 
+/** Handles a retry of a request that has already been executed, without running it again. */
 const replay = (
   state: ReplierState,
   admitted: Admitted,

@@ -26,6 +26,10 @@ import type { CallTableChange } from './table.ts';
 
 type ReplyContent = Partial<Pick<ReplyFields, 'denied' | 'accepted' | 'header' | 'body'>>;
 
+/**
+ * Builds an answer to `call`. `changes` must be committed before the answer is published, and
+ * `gone` lists the sessions that they end.
+ */
 const answer = (
   state: ReplierState,
   as: ReplierAnswer['as'],
@@ -68,8 +72,13 @@ const headerOf = (state: ReplierState, address: SlotAddress, status: RpcStatus):
   };
 };
 
+/** In ONC RPC, `low` and `high` give the supported versions, and are 0 unless they mismatch. */
 const SUCCESS = { status: ACCEPT.SUCCESS, low: 0, high: 0 } as const;
 
+/**
+ * Refuses a call because its authentication failed with the given status or, if `authentication` is
+ * null, because its RPC version is not supported.
+ */
 export const denied = (
   state: ReplierState,
   call: Addressee,
@@ -86,6 +95,10 @@ export const denied = (
   });
 };
 
+/**
+ * Refuses a call with an ONC RPC error such as PROG_UNAVAIL or GARBAGE_ARGS. RFC 5531 classes these
+ * answers as "accepted", although the call does not run.
+ */
 export const acceptedWith = (
   state: ReplierState,
   call: Addressee,
@@ -107,6 +120,7 @@ export const headerRefused = (
   return answer(state, 'refusal', call, { accepted: SUCCESS, header }, changes);
 };
 
+/** Builds the result of a step that has a status but returns no value. */
 export const result = (step: string, status: RpcStatus, text = ''): StepResult => ({
   step,
   status,

@@ -15,6 +15,7 @@ import type { RpcStatus } from '../status.ts';
 export interface ControlStepOutcome {
   readonly result: StepResult;
   readonly changes: readonly CallTableChange[];
+  /** The sessions that the step ends, whose messages must be removed. */
   readonly gone: readonly GoneSession[];
 }
 

@@ -4,8 +4,8 @@
  * DESTROY_CLIENTID (RFC 8881, sections 18.35 to 18.37 and 18.50).
  *
  * Each step returns its changes to the callee's table as one list, to be committed together. Client
- * and session ids are never reused, because they combine a counter with a generation number
- * (`life`) that changes whenever the callee restarts.
+ * and session ids are never reused, because they combine a counter with `table.life`, a number that
+ * increases whenever the callee restarts.
  */
 import { succeeded } from './answers.ts';
 import { createSession } from './create-session.ts';
@@ -32,6 +32,10 @@ import { STATUS } from '../status.ts';
 import type { ClientRecord } from './table.ts';
 import { successor } from '../sequence.ts';
 
+/**
+ * The EXCHANGE_ID flag that asks to update an existing, confirmed client instead of registering a
+ * new one. A client is confirmed once it has created a session.
+ */
 const UPDATE_CONFIRMED = 1;
 
 const identified = (step: CallStep, client: ClientRecord): StepResult =>
@@ -77,13 +81,15 @@ const newClient = (
   };
 };
 
+/** Whether the client has sessions, and either its lease is valid or a request is running. */
 const holdsState = (state: ReplierState, { clientId }: ClientRecord, nowMs: number): boolean =>
   sessionsOf(state, clientId).length > 0 &&
   (idleMs(state, clientId, nowMs) <= state.rules.leaseMs || isClientBusy(state, clientId));
 
 /**
  * Registers a caller as a client, or returns its existing client id. Implements the nine cases of
- * RFC 8881, section 18.35.4.
+ * RFC 8881, section 18.35.4. A caller is described by its `owner`, a stable name; its `verifier`, a
+ * random value that changes when it restarts; and its principal, its authenticated identity.
  */
 const exchangeId = (
   state: ReplierState,
@@ -107,8 +113,8 @@ const exchangeId = (
     if (!isSamePrincipal) return statusOnly(step, STATUS.PERM, 'another principal');
     return withoutChanges(identified(step, confirmed));
   }
-  // A new EXCHANGE_ID replaces any unconfirmed clients with the same owner (the caller's stable
-  // name).
+  // The caller is new or has restarted. Its new client replaces any unconfirmed clients with the
+  // same owner.
   if (confirmed === undefined || (isSamePrincipal && confirmed.verifier !== args.verifier))
     return newClient(state, run, step, args, unconfirmed, nowMs);
   if (isSamePrincipal) return withoutChanges(identified(step, confirmed));

@@ -40,6 +40,7 @@ import { STATUS, type RpcStatus } from '../status.ts';
 import type { ClientRecord, SessionLimits, SessionRecord } from './table.ts';
 import { succeeded } from './answers.ts';
 
+/** The flag that asks for a session that survives a restart of the callee. */
 const PERSIST = 1;
 /**
  * The smallest size limits that a caller may request. No useful reply or request would fit in less.

@@ -52,6 +52,7 @@ import { renewLease } from './leases.ts';
  * that the next step failed.
  */
 const REFUSED_STEP_BYTES = 160;
+/** The maximum length of a step's error message, in characters. */
 const TEXT_MAX = 512;
 const EMPTY_BODY_BYTES = bodyText({ status: STATUS.OK, results: [] }).length;
 /** Space for a comma and the digits of the body's status. */
@@ -68,6 +69,10 @@ export type FedStepOutcome =
   /** The procedure failed and is not retried. */
   | { readonly kind: 'fault'; readonly text: string };
 
+/**
+ * Creates the in-memory state of a request that is about to execute, and registers it as running in
+ * its slot. `header` is null for a request outside any session.
+ */
 export const beginRun = (
   state: ReplierState,
   addressee: Addressee,
@@ -158,6 +163,7 @@ const refuseStep = (state: ReplierState, run: RequestRun, status: RpcStatus, tex
   addResult(state, run, bytes <= roomFor(state, run).bytes ? stepResult : result(step, status));
 };
 
+/** Applies a control step's changes to the table, and appends its result. */
 const addDecided = (state: ReplierState, run: RequestRun, decided: ControlStepOutcome): void => {
   run.isDeciding = true;
   run.changes.push(...applyAndCollect(state, decided.changes));
@@ -248,6 +254,7 @@ export const finish = (
   }
   const { session, slot, sequence } = run.address;
   const endsItself = run.gone.some((gone) => gone.session === session);
+  // The request has destroyed its own session, so there is no slot in which to cache the reply.
   if (endsItself) {
     const changes = [...run.changes, ...applyAndCollect(state, run.prepared)];
     return replied(state, run, run.address, body, changes, run.gone);

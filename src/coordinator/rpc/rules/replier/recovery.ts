@@ -67,17 +67,22 @@ export type JournalRecovery =
   | { readonly kind: 'refused'; readonly reason: string; readonly damaged: readonly DamagedLine[] };
 
 export interface RecoveryOptions {
-  /** The journal generation that is starting. It increases each time the journal is opened. */
+  /**
+   * The number of this opening of the journal. It increases each time, so a snapshot whose `life`
+   * is not lower than this was written by a process that opened the journal later.
+   */
   readonly life: number;
   readonly reduce: EffectReducer;
 }
 
+/** A record parsed from the journal. `line` is its line number. */
 type Item =
   | { readonly kind: 'snapshot'; readonly line: number; readonly value: CallSnapshot }
   | { readonly kind: 'commit'; readonly line: number; readonly value: CallCommit }
   | ({ readonly kind: 'damaged' } & DamagedLine);
 
 const SNAPSHOT_HEAD = `{"schema":"${CALL_SNAPSHOT.schema}"`;
+/** Matches the position at which a commit or snapshot record starts. */
 const HEADS = new RegExp(`(?=\\{"schema":"(?:${CALL_COMMIT.schema}|${CALL_SNAPSHOT.schema})")`);
 
 const parseLine = (text: string, line: number): Item => {
@@ -101,6 +106,7 @@ const parseItems = (text: string, line: number): Item[] => {
   const pieces = text.split(HEADS).filter((piece) => piece !== '');
   if (pieces.length < 2) return [item];
   return pieces.map((piece, index) => {
+    // Every piece but the last may end with the corrupted newline, so try it without that byte.
     const shorter = parseLine(piece.slice(0, -1), line);
     return index < pieces.length - 1 && shorter.kind !== 'damaged'
       ? shorter
@@ -157,6 +163,7 @@ const numberOf = (text: string): number | null => {
 class JournalReplay {
   private table: CallTable;
   private position: JournalPosition = JOURNAL_START;
+  /** The damaged lines since the last valid commit. The next one shows what they changed. */
   private gap: DamagedLine[] = [];
   private readonly damaged: DamagedLine[] = [];
   private readonly lostSessions = new Set<string>();
@@ -213,7 +220,10 @@ class JournalReplay {
     }
   }
 
-  /** Accounts for the damaged or missing lines between the last valid line and this commit. */
+  /**
+   * Accounts for the damaged or missing lines between the last valid line and this commit. Returns
+   * the reason if recovery must fail, otherwise null.
+   */
   private closeGap(commit: CallCommit, line: number): string | null {
     const { gap } = this;
     this.gap = [];
@@ -247,6 +257,11 @@ class JournalReplay {
     return null;
   }
 
+  /**
+   * Marks the sessions and clients that a damaged line changed as lost. If it changed a procedure's
+   * state, returns the reason why recovery must fail instead. `where` locates the line in that
+   * text.
+   */
   private lose(scope: LineScope, where: string): string | null {
     if (scope.procedures.length > 0)
       return `${where} is damaged; it recorded a change to the state of ${scope.procedures.join(', ')}`;
@@ -272,7 +287,10 @@ class JournalReplay {
     return change.kind === 'slot' && this.lostSessions.has(change.session);
   }
 
-  /** Accounts for damaged lines at the end, which have no successor to give their scope. */
+  /**
+   * Accounts for damaged lines at the end, which have no successor to give their scope. Returns the
+   * reason if recovery must fail, otherwise null.
+   */
   private end(): string | null {
     this.damaged.push(...this.gap);
     for (const [index, { line, text }] of this.gap.entries()) {

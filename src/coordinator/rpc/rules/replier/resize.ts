@@ -5,7 +5,7 @@
  *
  * A session grows when it uses its highest slot. To shrink a session, the callee lowers the target,
  * and then either waits for the caller's acknowledgement or enforces the target. Each change has a
- * generation number, so that a delayed reply cannot restore an older limit.
+ * number, its `resizeGeneration`, so that a delayed reply cannot restore an older limit.
  *
  * A cached reply above the target is released here only after the caller has acknowledged the
  * newest generation and reported that it uses no higher slot. A slot's sequence id and request

@@ -59,8 +59,10 @@ export interface SlotRequest {
   readonly sequence: number;
   /** The highest slot on which the caller has an outstanding request. */
   readonly highest: number;
+  /** Whether the caller requires the reply to be cached, so that it must fit in the cache. */
   readonly cacheThis: boolean;
   readonly workDigest: string;
+  /** The number of steps, excluding the header. */
   readonly operations: number;
   /** The size of the whole encoded request. */
   readonly bytes: number;

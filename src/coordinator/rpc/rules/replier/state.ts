@@ -45,14 +45,20 @@ export type ProcedureShape = Pick<Procedure, 'effect' | 'checkArguments' | 'resu
  * than `requestBytesMax` is never read. `replyBytesMax` applies only to a reply's body.
  */
 export interface ReplierLimits extends Omit<SessionLimits, 'slots'> {
+  /** Limit on the slots of one session. */
   readonly slotsMax: number;
   readonly clientsMax: number;
   readonly sessionsPerClientMax: number;
   /** Limit on the slots of all sessions together. Each session keeps at least one. */
   readonly slotBudget: number;
+  /** How long a client's lease lasts after its latest request. */
   readonly leaseMs: number;
   /** Extra time after a lease expires, before the client is removed. */
   readonly graceMs: number;
+  /**
+   * What becomes of persistent sessions when the replier restarts. With `reanimate`, they continue.
+   * With `dead`, retries still get their cached replies, but new requests get DEADSESSION.
+   */
   readonly afterRestart: 'reanimate' | 'dead';
 }
 
@@ -62,6 +68,7 @@ export interface ReplierRules extends ReplierLimits {
   readonly endpoint: string;
   /** Whether there is a journal, so that sessions can be persistent. */
   readonly persistent: boolean;
+  /** Looks up a procedure by name. Returns null if it is not registered. */
   readonly shape: (procedure: string) => ProcedureShape | null;
   readonly reduce: EffectReducer;
   /** Authenticates a call that arrived from the endpoint `from`. */
@@ -72,9 +79,11 @@ export interface ReplierRules extends ReplierLimits {
 
 /** Programs read these through `calls.statistics()`. */
 export interface ReplierCounters {
+  /** Messages that were not answered because they are not calls to this replier in this job. */
   noise: number;
   /** Refusals that were suppressed because their sender had too many. */
   unanswered: number;
+  /** Retries that were answered from their slots instead of being executed again. */
   replayed: number;
 }
 
@@ -86,6 +95,7 @@ export interface LiveSession {
    * it.
    */
   growthCeiling: number;
+  /** The requests that are executing, by slot number. */
   readonly runs: Map<number, RequestRun>;
 }
 
@@ -94,6 +104,7 @@ export interface ReplierState {
   readonly table: CallTable;
   /** The time of each client's last lease renewal, on this process's monotonic clock. */
   readonly leases: Map<string, number>;
+  /** The in-memory state of each session, by session id. */
   readonly live: Map<string, LiveSession>;
   /**
    * For each sender, the names of the published refusals that are not tied to a slot in one of its
@@ -110,7 +121,9 @@ export interface Addressee {
   readonly from: string;
   /** The call's message name. */
   readonly name: string;
+  /** The call's ONC RPC transaction id, which the answer repeats. */
   readonly xid: number;
+  /** The digest of the call's content, which the answer repeats. It is '' if unreadable. */
   readonly workDigest: string;
 }
 
@@ -119,8 +132,11 @@ export interface RequestRun extends Addressee {
   readonly principal: Principal;
   /** Null for a request outside any session. */
   readonly address: SlotAddress | null;
+  /** The highest slot on which the caller has an outstanding request. */
   readonly highest: number;
+  /** Whether the caller requires the reply to be cached, so that it must fit in the cache. */
   readonly cacheThis: boolean;
+  /** The number of the latest change to the session's slot limit that the caller has seen. */
   readonly acknowledgedGeneration: number;
   /**
    * The operations that the request asks for, excluding the header that names its session and slot.
@@ -137,9 +153,11 @@ export interface RequestRun extends Addressee {
    * table until the request finishes.
    */
   readonly prepared: CallTableChange[];
+  /** The sessions that this request has ended so far. */
   readonly gone: GoneSession[];
   /** The size of the reply's body so far. */
   bytes: number;
+  /** True once no more steps will run, because the last one has run or one has failed. */
   hasEnded: boolean;
   /**
    * True once a `journal` step or a step that manages sessions has run. These modify the table
@@ -177,6 +195,7 @@ export interface ReplierAnswer {
   readonly name: string;
   readonly reply: ReplyFields;
   readonly changes: readonly CallTableChange[];
+  /** The sessions that `changes` end. Their messages are removed when the answer is published. */
   readonly gone: readonly GoneSession[];
   /** The call's file may still be incomplete, so reread it before publishing this refusal. */
   readonly mayGrow: boolean;
@@ -187,6 +206,7 @@ export type AdmissionDecision =
   | { readonly kind: 'noise'; readonly reason: string }
   /** Do not answer yet: the request is executing, or its effect is being applied. */
   | { readonly kind: 'silent'; readonly reason: string }
+  /** Answer without executing anything more. `isCached` is true if a cached reply is replayed. */
   | { readonly kind: 'answer'; readonly answer: ReplierAnswer; readonly isCached?: boolean }
   /**
    * Execute the request, using `nextStep` in execution.ts. If it has an `outside` step, `intent`
@@ -199,6 +219,7 @@ export type AdmissionDecision =
       readonly intent: readonly CallTableChange[];
     };
 
+/** An incoming message that has not been validated yet. */
 export interface Arrival {
   /** The endpoint that the call arrived from. */
   readonly from: string;
@@ -211,6 +232,7 @@ export interface StepToRun {
   readonly procedure: string;
   readonly effect: Procedure['effect'];
   readonly args: object;
+  /** The unique id of this step, which a `marked` procedure stores with its external effect. */
   readonly mark: Mark;
 }
 

@@ -21,34 +21,37 @@ export type SessionLimits = Omit<SlotLimits, 'enforcedHighest'>;
 
 export interface ClientRecord {
   /**
-   * 16 hex digits: 8 for the journal generation, which increases at each restart, and 8 for a
+   * 16 hex digits: 8 for the table's `life`, which increases at each restart, and 8 for a
    * counter. An id is therefore never reused.
    */
   readonly clientId: string;
+  /** The caller's stable name, which stays the same when it restarts. */
   readonly owner: string;
   /** A random value that changes when the calling process restarts. */
   readonly verifier: string;
   readonly principal: Principal;
+  /** Whether the client has ever created a session, which completes its registration. */
   readonly confirmed: boolean;
   /** The dedicated slot that deduplicates this client's CREATE_SESSION requests. */
   readonly creation: SlotRecord;
 }
 
 export interface SessionRecord {
-  /** 32 hex digits: the journal generation (8), a counter (8) and a random part (16). */
+  /** 32 hex digits: the table's `life` (8), a counter (8) and a random part (16). */
   readonly session: string;
   readonly clientId: string;
   /** The only endpoint that may use this session. */
   readonly requester: string;
+  /** Whether the session is written to the journal, so that it survives a restart. */
   readonly persistent: boolean;
   readonly limits: SessionLimits;
-  /**
-   * The highest slot that new requests may use. `targetHighest` is the limit that the caller is
-   * asked to adopt voluntarily.
-   */
+  /** The highest slot that new requests may use. */
   readonly enforcedHighest: number;
+  /** The highest slot that the caller is asked to use. It is enforced once acknowledged. */
   readonly targetHighest: number;
+  /** Counts the changes to `targetHighest`, so that the caller can tell which is the latest. */
   readonly resizeGeneration: number;
+  /** The latest `resizeGeneration` that the caller has acknowledged. */
   readonly acknowledgedGeneration: number;
   /** In a dead session, retries are answered and new requests get DEADSESSION. */
   readonly dead: boolean;
@@ -62,6 +65,7 @@ export interface SessionEntry {
 
 /** A `marked` effect that is committed but not yet known to be applied. */
 export interface PendingEffect {
+  /** The unique id of the step that produced the effect. */
   readonly mark: string;
   readonly procedure: string;
   readonly effect: object;
@@ -69,9 +73,11 @@ export interface PendingEffect {
 
 export interface CallTable {
   /**
-   * The journal generation. It increases with each start, and is durable before any call is read.
+   * Numbers the replier's lives: it increases each time the journal is opened, and is durable
+   * before any call is read. Other files also call it the journal generation.
    */
   life: number;
+  /** Counts the clients created, for their ids. `sessionsMade` does the same for sessions. */
   clientsMade: number;
   sessionsMade: number;
   readonly clients: Map<string, ClientRecord>;
@@ -119,7 +125,9 @@ export type CallTableChange =
     }
   /** An effect of a `journal` procedure, which is passed to its reducer. */
   | { readonly kind: 'effect'; readonly procedure: string; readonly effect: unknown }
+  /** A `marked` effect is committed, and has yet to be applied. */
   | { readonly kind: 'pending'; readonly pending: PendingEffect }
+  /** The pending effect with this mark has been applied. */
   | { readonly kind: 'applied'; readonly mark: string };
 
 /** Applies an effect to the state of the named `journal` procedure. */

@@ -36,6 +36,7 @@ import { takeOpening } from './handshake.ts';
 import { drain, loseSession } from './end.ts';
 import { STATUS, statusName } from '../status.ts';
 
+/** Settles the call as not executed, unless the request is header-only or already settled. */
 const refuse = (work: Transition, out: Outstanding, status: string): void => {
   if (out.call === null || out.abandoned) return;
   settleUnexecuted(work, out.call, status, `the peer answered ${status}`);
@@ -56,6 +57,7 @@ const delayRemainingSteps = (work: Transition, call: PendingCall, body: ReplyBod
   work.set({ delayed: [...work.state.delayed, delayed] });
 };
 
+/** Settles the call with the results in a reply, or postpones the rest of it on DELAY. */
 const takeBody = (work: Transition, out: Outstanding, body: ReplyBody): void => {
   const { call } = out;
   if (call === null || out.abandoned) return;
@@ -92,6 +94,7 @@ const takeMisordered = (work: Transition, out: Outstanding): void => {
   drain(work, 'the caller and the called process disagree on call sequence numbers');
 };
 
+/** Handles SEQ_FALSE_RETRY: a request with different content has used this sequence id. */
 const takeFalseRetry = (work: Transition, out: Outstanding): void => {
   // The probe found that another request has used this sequence id, most likely the original call.
   if (out.original !== null) return returnToCall(work, out);
@@ -163,6 +166,7 @@ const takeRpcRefusal = (work: Transition, out: Outstanding, life: number, name: 
   drain(work, `the peer answered ${name}`);
 };
 
+/** Matches an answer to the slot's request or, during a probe, to the call that it replaced. */
 const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {
   const match = matchAnswer(reply, out, out.sent);
   if (match === 'fits' || out.original === null) return match;
@@ -174,6 +178,7 @@ const matchSlot = (out: Outstanding, reply: UnsealedReply): AnswerMatch => {
   return reply.header?.status === STATUS.OK ? former : 'ignored';
 };
 
+/** Handles an answer that is named after the outstanding request `out`. */
 const takeSlot = (work: Transition, out: Outstanding, reply: UnsealedReply): void => {
   const match = matchSlot(out, reply);
   if (match === 'ignored') return work.count('ignored');

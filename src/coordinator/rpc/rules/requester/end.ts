@@ -38,6 +38,10 @@ export const dropSession = (work: Transition, text: string): void => {
   work.set({ session: null, queue, queueDeadlineAt: deadlineAt });
 };
 
+/**
+ * Drops a session that the peer no longer recognizes. This counts as a failed attempt to open a
+ * session, so a peer that keeps losing them is not retried forever.
+ */
 export const loseSession = (work: Transition, status: string, text: string): void => {
   dropSession(work, `lost the session with the called process: ${text}`);
   noteAttempt(work, status, text);

@@ -44,6 +44,7 @@ const FINAL: ReadonlySet<number> = new Set([
   STATUS.OP_ILLEGAL,
 ]);
 
+/** Sends a handshake request, and makes it the outstanding opening. */
 const open = (work: Transition, step: Opening['step'], args: object): void => {
   const number = work.state.openings;
   const name = mailNameText({ kind: 'opening', tag: work.state.tag, number });
@@ -56,8 +57,8 @@ const open = (work: Transition, step: Opening['step'], args: object): void => {
 };
 
 /**
- * Sends the next request of the handshake. `openAt` must have passed, and no opening may be
- * outstanding.
+ * Sends the next request of the handshake. Call this only when no opening is outstanding and the
+ * backoff after a failed attempt, which ends at `openAt`, is over.
  */
 export const openSession = (work: Transition): void => {
   const { client, verifier } = work.state;
@@ -132,6 +133,7 @@ const takeExchanged = (work: Transition, status: number, result: unknown): void 
   noteAttempt(work, 'CLID_INUSE', 'this caller is already registered with the called process');
 };
 
+/** Handles an error status: gives up if a retry cannot fix it, and otherwise tries again. */
 const fail = (work: Transition, status: number): void => {
   const name = statusName(status);
   if (FINAL.has(status)) failHandshake(work, name, headerText(status));

@@ -18,8 +18,9 @@ import { isReplyBody } from '../../../../base/records/generated/reply-body.ts';
 import type { RequesterConfig, Sent } from './state.ts';
 
 /**
- * `other-call` means that the answer has this call's session, slot and sequence id, but belongs to
- * a different call that also used them.
+ * How an answer relates to a call. `fits` means that it answers the call. `other-call` means that
+ * it has this call's session, slot and sequence id, but belongs to a different call that also used
+ * them. `ignored` covers every other answer.
  */
 export type AnswerMatch = 'fits' | 'other-call' | 'ignored';
 
@@ -51,6 +52,7 @@ const isRpcRefusal = (reply: UnsealedReply): boolean =>
 const isUnread = (reply: UnsealedReply): boolean =>
   reply.header?.status === STATUS.REQ_TOO_BIG && reply.workDigest === '';
 
+/** Matches an answer to the request `sent`. `address` is null for a request outside a session. */
 export const matchAnswer = (
   reply: UnsealedReply,
   address: SlotAddress | null,

@@ -37,6 +37,7 @@ export const postedLine = (session: string, slot: number, sequence: number, text
     call: JSON.parse(text) as object,
   });
 
+/** Records that a slot's request has finished. `used` is whether it used up its sequence id. */
 export const settledLine = (
   session: string,
   slot: number,
@@ -44,6 +45,7 @@ export const settledLine = (
   used: boolean,
 ): string => sealText({ schema: CALL_OUTBOX_SETTLED.schema, session, slot, sequence, used });
 
+/** Records the session's state. If `ended` is true, recovery does not resume the session. */
 export const sessionLine = (
   config: RequesterConfig,
   state: RequesterState,
@@ -93,17 +95,23 @@ export type RecoveredOutbox =
       readonly record: CallOutboxSession;
       /** The last used sequence id of each slot. */
       readonly sequences: readonly number[];
+      /** The calls that were still outstanding. */
       readonly out: readonly RecoveredCall[];
     };
 
 const fresh = (reason: string): RecoveredOutbox => ({ kind: 'fresh', reason });
 
+/** The state that is rebuilt while the outbox is replayed, line by line. */
 interface Fold {
+  /** The latest `session` line. */
   record: CallOutboxSession | null;
+  /** The last used sequence id of each slot. */
   sequences: number[];
+  /** The outstanding calls, by slot. */
   out: Map<number, RecoveredCall>;
 }
 
+/** Replays a `posted` line. Returns the reason if it is invalid, otherwise null. */
 const foldPosted = (fold: Fold, line: CallOutboxPosted): string | null => {
   if (line.session !== fold.record?.session) return null;
   const text = JSON.stringify(line.call);
@@ -131,6 +139,7 @@ const foldSettled = (fold: Fold, line: CallOutboxSettled): void => {
   if (line.used) fold.sequences[line.slot] = line.sequence;
 };
 
+/** Replays a line of any kind. Returns the reason if it is invalid, otherwise null. */
 const foldLine = (fold: Fold, text: string): string | null => {
   const session = parseSealedRecord(text, CALL_OUTBOX_SESSION);
   if (session.ok) {
@@ -153,8 +162,8 @@ const foldLine = (fold: Fold, text: string): string | null => {
 };
 
 /**
- * Recovers the outbox of a previous process. A truncated last line was never durable, so its call
- * was never sent.
+ * Recovers the outbox of a previous process. `isCut` says that the last line is truncated. Such a
+ * line is skipped: it was never durable, so its call was never sent.
  */
 export const recoverOutbox = (
   config: Pick<RequesterConfig, 'epoch' | 'endpoint' | 'peer'>,

@@ -88,6 +88,7 @@ const passDeadlines = (work: Transition): void => {
     });
 };
 
+/** Handles a timer event: expires deadlines, retries requests and requeues postponed calls. */
 const passTime = (work: Transition): void => {
   passDeadlines(work);
   const { opening } = work.state;
@@ -99,6 +100,7 @@ const passTime = (work: Transition): void => {
   enqueue(work, due, true);
 };
 
+/** Handles a request that could not be posted, because its name already holds other content. */
 const takeConflict = (work: Transition, name: string): void => {
   if (work.state.opening?.name === name) {
     // Different content already exists under this request's name. Handshake requests have random
@@ -136,8 +138,8 @@ const dispatch = (work: Transition): void => {
     if (free < 0) return;
     if (!isTrusted(work, session)) {
       // The session has been idle for so long that the peer may have dropped it. Test it with an
-      // empty request first, because a real call sent in a dropped session would get the outcome
-      // `unknown`.
+      // empty request first, unless one is already outstanding, because a real call sent in a
+      // dropped session would get the outcome `unknown`.
       if (session.slots.every(({ out }) => out?.call !== null)) sendNew(work, free, null);
       return;
     }

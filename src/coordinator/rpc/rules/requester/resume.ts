@@ -61,9 +61,11 @@ const outstandingOf = (
     call.steps.filter(({ step }) => step !== 'sequence'),
   ),
   abandoned: false,
+  // Treat the request as withdrawn and overdue, so that the first timer event posts it again.
   isBackingOff: true,
   retryAt: -Infinity,
   retries: 0,
+  // The outbox does not record the peer's restart count, so assume that it has restarted.
   life: -1,
   original: null,
   wasProbed: false,

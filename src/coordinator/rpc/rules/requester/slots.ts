@@ -64,6 +64,7 @@ export const isAbandonedByHalf = (session: RequesterSession): boolean => {
 /** Adopts the limits in a reply header, unless they are older than the known ones. */
 export const adoptLimits = (work: Transition, header: ReplyHeader): void => {
   const { session } = work;
+  // `resizeGeneration` wraps at 32 bits, so a difference of 2 ** 31 or more means "older".
   const ahead = (header.resizeGeneration - session.resizeGeneration) >>> 0;
   if (!isUnconfirmed(session) && (ahead === 0 || ahead >= 2 ** 31)) return;
   const { highest: enforcedHighest, target: targetHighest, resizeGeneration } = header;
@@ -102,8 +103,8 @@ const send = (work: Transition, out: Outstanding): void => {
 };
 
 /**
- * Sends a call in a free slot, or a header-only request if `call` is null. Returns null, or the error
- * status if the call is too large.
+ * Sends a call in the free slot `index`, or a header-only request if `call` is null. Returns null,
+ * or the error status if the call is too large.
  */
 export const sendNew = (
   work: Transition,
@@ -203,7 +204,10 @@ export const release = (work: Transition, out: Outstanding, used: boolean): void
   work.record(() => settledLine(out.session, out.slot, out.sequence, used));
 };
 
-/** Settles the call as `unknown`, unless it is a header-only request or was already settled. */
+/**
+ * Settles the call as `unknown`, unless it is a header-only request or was already settled. Pass
+ * `executed` if the call certainly ran, and only its results are unknown.
+ */
 export const settleUnknown = (
   work: Transition,
   out: Outstanding,

@@ -64,7 +64,9 @@ export interface RequesterConfig {
   /** Signs a call by filling in its `verifier` field. */
   readonly sign: (call: UnsealedCall) => UnsealedCall;
   readonly isAuthentic: (reply: UnsealedReply) => boolean;
+  /** The session limits to ask the peer for. It may grant less. */
   readonly asked: SessionLimits;
+  /** Whether to ask for a session that survives a restart of the peer. */
   readonly persistent: boolean;
   /**
    * Whether to record calls in the outbox, a journal from which a later process can resume them.
@@ -104,8 +106,13 @@ export interface PendingCall {
   readonly results: readonly StepResult[];
   /** The call is safe to execute twice, so it may be resent in another session. */
   readonly guarded: boolean;
+  /**
+   * Whether the reply must be cached. If so, the callee fails a request whose reply is too large to
+   * cache. Otherwise, it sends such a reply without caching it.
+   */
   readonly cacheThis: boolean;
   readonly deadlineAt: number;
+  /** For a call that the peer postponed with DELAY, the time at which to send the rest. */
   readonly notBefore: number;
   /**
    * True if the call was outstanding in a session that was lost, so its outcome can no longer be
@@ -116,7 +123,9 @@ export interface PendingCall {
 
 /** The fields that match an answer to the request that was sent. */
 export interface Sent {
+  /** The ONC RPC transaction id. */
   readonly xid: number;
+  /** The digest of the request's content. */
   readonly workDigest: string;
 }
 
@@ -135,24 +144,27 @@ interface Unanswered extends Sealed {
   readonly retries: number;
 }
 
+/** A request that occupies a slot. */
 export interface Outstanding extends Unanswered, SlotAddress {
   /** Null for a header-only request, such as a probe. */
   readonly call: PendingCall | null;
   /** The call was settled as `unknown`. The slot stays in use until an answer arrives. */
   readonly abandoned: boolean;
   /**
-   * The peer's generation number, as known when the request was first sent. The number changes
-   * whenever the peer restarts, so comparing it with the answer's reveals a restart in between.
+   * The peer's `life`, a number that increases whenever it restarts, as known when the request was
+   * first sent. Comparing it with the answer's reveals a restart in between.
    */
   readonly life: number;
   /** The original request, while a probe has taken its place. */
   readonly original: Sealed | null;
+  /** Whether a probe has already tested this sequence id. A call is probed at most once. */
   readonly wasProbed: boolean;
 }
 
 export interface Slot {
   /** The last sequence id that a request on this slot has consumed. */
   readonly sequence: number;
+  /** The outstanding request, or null if the slot is free. */
   readonly out: Outstanding | null;
 }
 
@@ -161,35 +173,43 @@ export interface RequesterSession {
   readonly limits: SessionLimits;
   readonly persistent: boolean;
   readonly slots: readonly Slot[];
+  /** The highest slot on which the peer accepts new requests. */
   readonly enforcedHighest: number;
+  /** The highest slot that the peer asks this requester to use. */
   readonly targetHighest: number;
+  /** A number that the peer increments whenever it changes `targetHighest`. */
   readonly resizeGeneration: number;
   /**
-   * The latest `resizeGeneration` that this requester has acknowledged. The peer increments that
-   * number whenever it changes `targetHighest`, the highest slot to use. The requester acknowledges
-   * the change once it has stopped using all higher slots.
+   * The latest `resizeGeneration` that this requester has acknowledged. It acknowledges a change
+   * once it has stopped using all slots above `targetHighest`.
    */
   readonly reportedGeneration: number;
   /** When the peer last accepted one of the session's headers. */
   readonly lastReplyAt: number;
   /** Why the session accepts no new calls, or null. */
   readonly draining: string | null;
+  /** When a draining session stops waiting for its outstanding calls. */
   readonly drainUntil: number;
 }
 
+/** This requester's registration with the peer, which it needs in order to create a session. */
 export interface Client {
   readonly clientId: string;
   /** The sequence id of the next create-session. */
   readonly sequence: number;
 }
 
+/** A handshake request, which is sent outside any session. */
 export interface Opening extends Unanswered {
   readonly step: 'exchange-id' | 'create-session' | 'destroy-session';
 }
 
 export interface RequesterCounters {
+  /** Answers that were invalid, or matched no outstanding request. */
   readonly ignored: number;
+  /** How often a different call was found to have used one of this requester's sequence ids. */
   readonly flagged: number;
+  /** Requests that were retransmitted. */
   readonly repeats: number;
 }
 
@@ -199,21 +219,28 @@ export interface RequesterState {
    * derived.
    */
   readonly seed: string;
+  /** How many verifiers have been derived from `seed`. */
   readonly draws: number;
   /** The state of the jitter's random generator. It is never 0. */
   readonly jitter: number;
   /** Identifies this requester instance in the names of its handshake requests. */
   readonly tag: string;
+  /** How many handshake requests have been created. The count makes their names unique. */
   readonly openings: number;
+  /** The transaction id of the next request. */
   readonly xid: number;
+  /** The instance id to register with. If it changes, the peer sees a new client. */
   readonly verifier: string;
   readonly client: Client | null;
   readonly session: RequesterSession | null;
   readonly opening: Opening | null;
+  /** The earliest time for the next attempt to open a session. */
   readonly openAt: number;
+  /** How many attempts to open a session have failed since the peer last accepted a header. */
   readonly attempts: number;
-  /** The peer's highest generation number seen in any answer. It changes when the peer restarts. */
+  /** The highest `life` seen in any answer, or -1. It increases when the peer restarts. */
   readonly life: number;
+  /** The calls that are waiting for a session or a free slot. */
   readonly queue: readonly PendingCall[];
   /** A lower bound on the deadlines in `queue`. */
   readonly queueDeadlineAt: number;

@@ -84,6 +84,7 @@ export class Transition {
    */
   backOff(repetitions: number): number {
     const { retryMs, retryMsMax } = this.config.timing;
+    // Advance the xorshift32 generator. Its state is part of ours, which keeps transitions pure.
     let jitter = this.state.jitter;
     jitter ^= jitter << 13;
     jitter ^= jitter >>> 17;
@@ -94,6 +95,10 @@ export class Transition {
     return this.now + delayMs * (0.75 + jitter / 2 ** 33);
   }
 
+  /**
+   * Picks a new verifier (a random instance id) and forgets the client id, so that the next
+   * handshake registers this caller as a new client.
+   */
   freshVerifier(): void {
     const draws = this.state.draws + 1;
     const text = `flockstep-requester-verifier-v1\0${this.state.seed}.${draws}`;
@@ -138,7 +143,8 @@ export const sealSteps = (
 
 /**
  * The name of the ONC RPC error in a reply, such as AUTH_ERROR or PROG_MISMATCH, or null if the
- * call passed those protocol-level checks.
+ * call passed those protocol-level checks. Returns 'nothing' for a reply that is neither accepted
+ * nor denied.
  */
 export const rpcRefusal = (reply: UnsealedReply): string | null => {
   const { denied, accepted } = reply;
