@@ -86,7 +86,7 @@ export interface ProverContext extends Pick<RenewalContext, 'membership' | 'hear
    * proofs used. They reveal whether a file has since been replaced.
    */
   readonly proved?: ProvedFiles;
-  /** Measures after generation 0 how soon clients see each other's writes [P-110]. */
+  /** Whether to measure, after generation 0, how soon clients see each other's writes [P-110]. */
   readonly measuresVisibility?: boolean;
   /** Called with the result of each generation, including the first. */
   readonly onResult?: (result: ProofResult) => void;
@@ -111,7 +111,10 @@ export class Prover {
   renewal: Renewal | null = null;
   /** Host descriptions by rank, of the masters that reported one. */
   facts: ReadonlyMap<number, HostFacts> = new Map();
-  /** Null unless the measurement was requested and the lock was verified. */
+  /**
+   * How soon clients see each other's writes. Null unless `measuresVisibility` is set and the lock
+   * was verified.
+   */
   visibility: Visibility | null = null;
   /** True if a master or the server did not answer in time. */
   hasTimedOut = false;
@@ -153,8 +156,8 @@ export class Prover {
   }
 
   /**
-   * Estimates how long a proof may take, assuming the slowest reported round trip and a separate
-   * client for each master [P-88].
+   * Estimates how long a proof that tests `locks` locks may take, assuming the slowest reported
+   * round trip and a separate client for each master [P-88].
    */
   private neededMs(locks: number): number {
     return proofMs(
@@ -230,6 +233,7 @@ export class Prover {
     // joiner from being admitted with a different type.
     const isDecided = outcome.verified || reported.some((preference) => preference !== 'auto');
     if (outcome.clean) this.context.membership.lock.adopt(lock, isDecided);
+    // A proof that overran its time limit by this much was held up by a stall or an outage.
     const wasStalled = outcome.elapsedMs - budgetMs >= OUTAGE_MS_MIN;
     const failure = decodeProofFailure(outcome.error);
     // Treat an inconclusive proof as a timeout, so that it is repeated in the next view. A failed
@@ -365,6 +369,10 @@ export class Prover {
     await bounded('recording the lock proof', () => evidence.store(result, visibility));
   }
 
+  /**
+   * Stores how long each lock's next holder took to see the previous holder's write [P-109]. These
+   * delays are for diagnosis only, so a failure to store them is ignored.
+   */
   private async storeDelays(result: ProofResult): Promise<void> {
     if (result.delays === undefined) return;
     const { membership } = this.context;
@@ -451,7 +459,9 @@ export class Prover {
   }
 
   /**
-   * Counts a generation that failed on the other masters without this master taking part [P-99].
+   * Called when `error` ends the job. Counts a generation that failed on the other masters as
+   * failed here too, although this master took no part in it [P-99]. Also notes whether the job is
+   * ending because this view's first proof failed.
    */
   concede(error: FlockstepError): void {
     this.renewal?.concede(error);
@@ -530,6 +540,7 @@ export class Prover {
     await this.nonceFiles?.close();
   }
 
+  /** Reports the result of a renewal, and stores its evidence. */
   private async record(outcome: ProofResult): Promise<void> {
     const result = this.withCause(outcome);
     invariant(

@@ -55,12 +55,15 @@ export interface RenewalContext {
   readonly endsAtMs?: number | undefined;
   /** Creates the message exchange for one generation, with one deadline for all phases. */
   readonly exchange: (generation: Generation, deadlineMs: number) => Exchange;
+  /** The files in which lock holders write random test values. Every renewal reuses them. */
   readonly nonceFiles: NonceFiles;
+  /** The identities of the files that earlier proofs tested, to detect their replacement. */
   readonly proved: ProvedFiles;
   /** Writes a heartbeat [P-93]. */
   readonly heartbeat: () => Promise<void>;
   /** Reports and stores the result of each generation. */
   readonly record: (result: ProofResult) => Promise<void>;
+  /** Ends the job with this error. */
   readonly fatal: (error: unknown) => void;
   /**
    * Called if a renewal times out without any reported failure. No result may then be published
@@ -68,12 +71,14 @@ export interface RenewalContext {
    * timeout fatal.
    */
   readonly onTimeout: ((error: FlockstepError) => void) | null;
+  /** Wakes the master's main loop, because a renewal has ended or has been requested. */
   readonly changed: () => void;
 }
 
 const controlError = (text: string): FlockstepError => new FlockstepError('E_CONTROL', text);
 
 export class Renewal {
+  /** The number of invalid renewal requests that were ignored [P-92]. */
   quarantined = 0;
   /** The cause of the failed generation, or ''. */
   failure = '';
@@ -88,6 +93,7 @@ export class Renewal {
   private lastChecked = '';
   /** Text of the last request accepted, so that it is not counted as invalid if it reappears. */
   private lastAccepted = '';
+  /** The newest generation that was requested through `ask`, or 0 if none was. */
   private askedUpTo: Generation = 0n;
 
   /** `first` is the result of the view's first proof. */
@@ -103,7 +109,7 @@ export class Renewal {
     return this.context.membership.ports.clock.now() / 1000;
   }
 
-  /** Starts the first interval. Called when work begins. */
+  /** Called when work begins, so that the delay before the first renewal counts from then. */
   restart(): void {
     this.state = { ...this.state, provedAtSeconds: this.nowSeconds };
   }
@@ -150,11 +156,13 @@ export class Renewal {
     } else if (this.context.isReliedOn && !this.isProofValid()) this.start(() => this.expire());
   }
 
+  /** Whether a renewal would end before this master's time limit expires. */
   private get hasTime(): boolean {
     const { endsAtMs = Number.POSITIVE_INFINITY } = this.context;
     return hasTimeForRenewal(this.state, endsAtMs / 1000 - this.nowSeconds);
   }
 
+  /** If a generation should begin now, publishes the request for it and returns true. */
   private beginsAsRoot(safe: boolean): boolean {
     if (!safe || !this.hasTime || !isDue(this.state, this.nowSeconds, this.askedUpTo)) return false;
     const { own } = this.context.membership;
@@ -163,6 +171,7 @@ export class Renewal {
     return true;
   }
 
+  /** Accepts root's request and returns true, if the request is new and valid. */
   private beginsAsPeer(): boolean {
     const { peers, ports } = this.context.membership;
     const request = peers.frame(0)?.renewal ?? null;
@@ -255,6 +264,7 @@ export class Renewal {
     }
   }
 
+  /** Handles a proof that has expired because the next renewal did not begin in time. */
   private async expire(): Promise<void> {
     const next = this.state.generation + 1n;
     const error = controlError(`the lock's proof expired: renewal ${next} did not begin in time`);
@@ -275,6 +285,7 @@ export class Renewal {
     return controlError(boundedText(`${change.text} (${failure.message})`));
   }
 
+  /** Ends the job with `fatalError`. If that is null, reports `failure` as a mere timeout. */
   private end(failure: FlockstepError, fatalError: FlockstepError | null): void {
     const { onTimeout, fatal } = this.context;
     if (fatalError === null) onTimeout?.(failure);

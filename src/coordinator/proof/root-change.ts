@@ -34,8 +34,11 @@ interface RootChange {
 const changed = (text: string): RootChange => ({ kind: 'changed', text });
 
 /**
- * Describes what changed since the proof, or returns null. A failing or hanging lock service is not a
- * change, nor is a failing server or connection.
+ * Describes what has changed since the proof, or returns null. A failing or hanging lock service is
+ * not a change, nor is a failing server or connection.
+ *
+ * First compares the job's directories with those probed at startup. Then reopens the directory
+ * that holds the lock files, and compares it with the one that the proof tested (`proved.root`).
  */
 export const detectRootChange = async (
   { ports, observation, view }: ViewMembership,

@@ -52,6 +52,7 @@ const POLL_MS = 5;
  */
 const NAME_VISIBLE_MS_MAX = 6_000;
 
+/** The read methods that returned the expected nonce, which a null reading indicates. */
 const currentReadMethods = (readings: NonceReadings): ReadMethod[] =>
   READ_METHODS.filter((way) => readings[way] === null);
 
@@ -76,6 +77,7 @@ export interface ProofSources
 }
 
 export class ProofSteps {
+  /** Runs an asynchronous operation, and fails if it outlasts the proof's deadline. */
   readonly bounded: Bounded;
   readonly #input: ProofSources;
   readonly #nonceFiles: NonceFiles;
@@ -83,9 +85,11 @@ export class ProofSteps {
   readonly #descriptors: ProofDescriptors;
   /** Null unless the kind of lock is `names`. */
   readonly #names: ProofNames | null;
+  /** The open directory that holds the lock files; null until the `prepare` phase. */
   #root: DirectoryAnchor | null = null;
   /** The key is the number of the lock file. */
   readonly #locks = new Map<number, LockDescriptor>();
+  /** A lock file that no other master locks. See `#takeFreeLock`. */
   #free: LockDescriptor | null = null;
   /** When this master finished its part of the `released` phase. */
   #releasedMs = 0;
@@ -99,7 +103,11 @@ export class ProofSteps {
     this.#nonceFiles = input.nonceFiles ?? new NonceFiles(input, input.epoch);
   }
 
-  /** Closes everything. This cannot fail the proof or delay it for long. */
+  /**
+   * Closes the proof's descriptors and cleans up its nonce files. If the proof had no error
+   * (`isClean`), also removes the files that stood in for locks under `--lock names`. This cannot
+   * fail the proof or delay it for long.
+   */
   cleanUp(isClean: boolean): Promise<void> {
     const { nonceFiles: reused } = this.#input;
     return this.#descriptors.closeAll(async () => {
@@ -169,6 +177,10 @@ export class ProofSteps {
     }
   }
 
+  /**
+   * Opens the directory of the lock files. The lowest rank on each client also creates its lock
+   * files and its nonce file, and returns the nonce file's name in the `nonce` field.
+   */
   async #prepare({ topology }: ProofProgress): Promise<{ nonce: string } | undefined> {
     const { rank } = this.#input;
     this.#root = await this.#descriptors.openAnchoredRoot();
@@ -238,6 +250,7 @@ export class ProofSteps {
     if (outcome.kind !== 'acquired') throw lockError(failure(describeLockOutcome(outcome)));
   }
 
+  /** Checks that this master is refused each of the locks that other masters hold. */
   async #contend(others: readonly ProofLock[]): Promise<void> {
     const tries = await callForEach(others, async (lock) => {
       const descriptor = this.#lockOf(lock);

@@ -115,6 +115,10 @@ const delayUntil = async (clock: Clock, isSeen: () => boolean): Promise<number |
   }
 };
 
+/**
+ * The extension of a test file, which tells how it is written: `file` is rewritten in place,
+ * `replaced` is replaced with a new file, and `fresh` is created under a new name.
+ */
 type Suffix = 'file' | 'replaced' | 'fresh';
 const PREPARED_SUFFIXES = ['replaced', 'file'] as const;
 
@@ -144,6 +148,7 @@ class VisibilityFiles {
     return name;
   }
 
+  /** Writes a new random value (a nonce) with the given kind of write, and returns the value. */
   async write(kind: VisibilityKind): Promise<string> {
     const { directory, random } = this.#context;
     const nonce = random.hex(NONCE_BYTES);
@@ -174,7 +179,7 @@ class VisibilityFiles {
     return this.#nonceAt(nonce, 'fresh') === nonce;
   }
 
-  /** Ignores errors, because the measurements are complete. */
+  /** Removes this master's test files. Ignores errors, because the measurements are complete. */
   async remove(): Promise<void> {
     const { directory } = this.#context;
     const prepared = this.#prepared;

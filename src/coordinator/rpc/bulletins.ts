@@ -41,6 +41,7 @@ const ANNOUNCER = 'without-session';
 const INLINE_BYTES_MAX = CALL_ROOM_BYTES / 2 - 1024;
 
 interface BulletinsContext extends Pick<ControlPorts, 'directory' | 'clock'> {
+  /** This member's unique id. */
   readonly incarnation: string;
   readonly own: Pick<OwnRegister, 'setCallAnnouncer'>;
   readonly clusterKey: ClusterKey;
@@ -48,9 +49,12 @@ interface BulletinsContext extends Pick<ControlPorts, 'directory' | 'clock'> {
   readonly announce: () => void;
 }
 
+/** The cached result of the last attempt to read one member's bulletin. */
 interface Reading {
   readonly frame: Frame | null;
+  /** The name in the bulletin's announcement, which tells one bulletin from the next. */
   readonly name: string | undefined;
+  /** Null if there is no valid, readable bulletin. */
   readonly body: unknown;
   /** When the body's file was first found unreadable, or null. */
   readonly missedAtMs: number | null;
@@ -61,9 +65,11 @@ export class Bulletins {
   private readonly readings = new Map<string, Reading>();
   private readonly fileCalls = new SerialQueue();
   private senders: MailSenders = new Map();
+  /** The sequence number of this member's latest bulletin. */
   private number = 0;
   /** This member's bulletin, encoded as a one-element JSON list, or '' if it has none. */
   private text = '';
+  /** The file that holds the body of this member's bulletin, or null if it needs none. */
   private file: SharedPath | null = null;
 
   constructor(context: BulletinsContext) {

@@ -13,6 +13,7 @@ import type { OwnRegister } from '../members/register.ts';
 import { rankOfEndpoint } from './mail-directories.ts';
 import { announcementOfPairs, calledEndpoints, PAIRS_MAX, type Pair } from './rules/callers.ts';
 
+/** How long a pair stays listed after its last call. */
 const LISTED_MS = 2_000;
 /**
  * The name under which this list claims space in the register. Space is allocated in reverse
@@ -21,6 +22,7 @@ const LISTED_MS = 2_000;
 const ANNOUNCER = 'who-calls';
 
 interface Entry {
+  /** The ranks of the caller and the callee. */
   readonly pair: Pair;
   /**
    * True if the call is addressed to a rank instead of a member id. Such a callee might not read
@@ -85,6 +87,7 @@ export class CallerList {
     const entries = calledEndpoints(frame?.calls).flatMap((endpoint): Entry[] => {
       const ofMember = this.rankOfId.get(endpoint);
       const callee = ofMember ?? rankOfEndpoint(endpoint);
+      // Calls to root (rank 0) need no entry, because root reads every register.
       return callee > 0 ? [{ pair: [caller, callee], isForRank: ofMember === undefined }] : [];
     });
     this.announced.set(caller, { frame, entries });

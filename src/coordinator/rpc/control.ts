@@ -23,6 +23,7 @@ import {
 } from '../../base/records/generated/payload-statistics.ts';
 import type { MarkedProcedure, Procedure, ReadingProcedure } from './rules/procedure.ts';
 
+/** `drain` lets running commands finish before the master stops; `now` terminates them. */
 export type StopKind = 'drain' | 'now';
 
 /** The operations of a master that the built-in procedures use. */
@@ -30,7 +31,9 @@ export interface ControlHooks {
   readonly rank: number;
   readonly view: number;
   readonly statistics: () => PayloadStatistics;
+  /** This master's vote on whether the run can finish. */
   readonly vote: () => Omit<ControlVote, 'rank' | 'view'>;
+  /** The kind of stop that is in progress, or null. */
   readonly stopping: () => StopKind | null;
   readonly stop: (kind: StopKind) => void;
   /** The number (generation) of the next lock proof renewal, or why none can be started. */
@@ -44,6 +47,7 @@ export interface ControlHooks {
   readonly releaseQueued: (count: number) => Promise<void>;
 }
 
+/** Creates a function that returns why a value does not match a schema, or '' if it matches. */
 export const createValidator =
   ({ is, why }: RecordKind<unknown>) =>
   (value: unknown): string =>

@@ -26,6 +26,7 @@ const ROUND_MAX = 64;
  */
 const REREAD_MS_MIN = 20;
 const REREAD_MS_MAX = 1_000;
+/** The backoff for checking whether an answered call has changed while it stays announced. */
 const RECHECK_MS_MIN = 1_000;
 const RECHECK_MS_MAX = 30_000;
 /** How long a call may stay announced after it was refused or its reply was superseded. */
@@ -34,22 +35,31 @@ export const LINGER_MS = 60_000;
 interface Entry {
   readonly call: Announcement;
   state:
+    /** Handed to the replier for evaluation, and not yet answered. */
     | 'taken'
     | 'replied'
     /** Refused, or its reply was superseded. The call is quarantined after LINGER_MS. */
     | 'over'
+    /** The text seems partially written, and may still be completed. */
     | 'torn'
+    /** Announced, but its file is not visible yet. */
     | 'absent'
+    /** Waiting to be evaluated, for the first time or again. */
     | 'again'
+    /** No longer announced, but its procedure is still running. */
     | 'gone'
+    /** Quarantined. */
     | 'aside';
   /**
    * The last characters of the call's text as last read, used to detect changes. A call ends with
    * its own digest, so there is no need to store all of it.
    */
   seen: string | null;
+  /** When the call was first seen, or was last answered or found torn. */
   sinceMs: number;
+  /** When to read the call next. */
   dueMs: number;
+  /** The current backoff delay. */
   pauseMs: number;
   /**
    * True while a call with this name is executing, even if the announced text has changed since the
@@ -58,9 +68,11 @@ interface Entry {
   isRunning: boolean;
   /** How many times its procedure has thrown. */
   throws: number;
+  /** The number of the last poll in which the call was announced. */
   round: number;
 }
 
+/** A call that has been read and is ready to be evaluated. */
 export interface DueCall extends Arrival {
   /**
    * True if the text seemed torn but has not changed for `growMs`, so it must be evaluated as it
@@ -72,6 +84,7 @@ export interface DueCall extends Arrival {
 export interface InboxContext {
   readonly mail: MailPort;
   readonly log: Log;
+  /** The size limit of a call. */
   readonly bytesMax: number;
   /** How long to wait for text that seems torn to become complete. */
   readonly growMs: number;
@@ -139,6 +152,7 @@ export class CallInbox {
     this.backOff(entry, nowMs, REREAD_MS_MIN);
   }
 
+  /** Records that a call has finished executing. */
   ended(from: string, name: string): void {
     const entry = this.entries.get(keyOf(from, name));
     if (entry !== undefined) entry.isRunning = false;
@@ -170,6 +184,7 @@ export class CallInbox {
     return entry.throws;
   }
 
+  /** Schedules another evaluation of a call whose procedure threw. Each throw doubles the delay. */
   scheduleRetry(from: string, name: string, nowMs: number): void {
     const entry = this.entries.get(keyOf(from, name));
     if (entry === undefined) return;
@@ -225,13 +240,21 @@ export class CallInbox {
     return entry;
   }
 
-  /** Schedules the next read, doubling the previous delay, and at most `limitMs` after `sinceMs`. */
+  /**
+   * Schedules the next read after twice the previous delay, or after `leastMs` if that is longer.
+   * `leastMs` also selects the matching maximum delay. The read is due no later than `limitMs`
+   * after the entry's `sinceMs`.
+   */
   private backOff(entry: Entry, nowMs: number, leastMs: number, limitMs = Infinity): void {
     const mostMs = leastMs === RECHECK_MS_MIN ? RECHECK_MS_MAX : REREAD_MS_MAX;
     entry.pauseMs = Math.min(Math.max(leastMs, 2 * entry.pauseMs), mostMs);
     entry.dueMs = Math.min(nowMs + entry.pauseMs, entry.sinceMs + limitMs);
   }
 
+  /**
+   * Reads a call that is due. Then either passes it to `take` for evaluation, schedules another
+   * read, or quarantines it.
+   */
   private consider(entry: Entry, nowMs: number, take: (picked: DueCall) => void): void {
     const { mail, bytesMax, growMs, isHeld, repeat } = this.context;
     const { from, name } = entry.call;
@@ -262,6 +285,7 @@ export class CallInbox {
     take({ from, name, mail: reading, isStable });
   }
 
+  /** Forgets the calls that the current poll did not find announced, unless they are running. */
   private forgetGone(): void {
     for (const entry of this.entries.values()) {
       if (entry.round === this.round) continue;

@@ -193,6 +193,7 @@ export class Journal implements JournalPort {
     );
   }
 
+  /** Joins the lines of the segments. Returns null if one of them no longer exists. */
   #readSegments(segments: readonly SegmentName[]): JournalContents | null {
     const lines: string[] = [];
     let isCut = false;
@@ -246,6 +247,7 @@ export class Journal implements JournalPort {
     await this.#release();
   }
 
+  /** Dequeues the tasks that can share a sync: consecutive appends, or a single replacement. */
   #takeGroup(): Task[] {
     const end = this.#tasks.findIndex(({ kind }) => kind === 'replace');
     return this.#tasks.splice(0, end < 0 ? this.#tasks.length : Math.max(1, end));

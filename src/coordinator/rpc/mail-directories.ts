@@ -29,6 +29,7 @@ import { baseName, parentOf } from '../../base/strings/paths.ts';
 export const NOISE_MAX = 64;
 /** The maximum number of names that `NoiseQuarantine` remembers as already handled. */
 const NOISE_KNOWN_MAX = 1024;
+/** The length to which the name of a quarantined file is truncated. */
 const NOISE_NAME_CHARACTERS = 80;
 
 const SUBDIRECTORIES = { call: 'calls', reply: 'replies', refusal: 'refusals' } as const;
@@ -135,6 +136,7 @@ export class MailDirectories {
     return this.removals.idle();
   }
 
+  /** Reads the file of a message that was sent to this endpoint. */
   read({ from, kind, name }: Announcement, maxBytes: number): MailReading {
     const mailDirectory = this.mailDirectory(from, this.endpoint, kind);
     const path = `${mailDirectory}/${mailFileName(kind, name)}`;

@@ -20,8 +20,12 @@ const POLL_MS_MIN = 1;
 /** The number of recent round trips that are used to predict the next one's duration. */
 const ROUND_TRIP_SAMPLES = 4;
 
-/** The registers for which this host gets change notifications, and which therefore need no quick polls. */
+/**
+ * The registers for which this host gets change notifications, and which therefore need no frequent
+ * polling.
+ */
 export interface NotifiedRegisters {
+  /** Whether every register that this master polls gets change notifications. */
   readonly coversAll: () => boolean;
   /** Whether a change notification has arrived for a write that has not been read yet. */
   readonly hasChanges: () => boolean;
@@ -60,6 +64,7 @@ export class MailWait {
   private hasMissed = false;
   /** The durations of recent round trips, newest last. */
   private roundTripsMs: readonly number[] = [0];
+  /** The wait in progress, which all waiters share, or null if there is none. */
   private shared: { readonly untilMs: number; readonly ended: Deferred } | null = null;
 
   constructor(context: MailWaitContext) {
@@ -110,6 +115,7 @@ export class MailWait {
     if (this.shared !== null && this.dueMs < this.wakeAtMs) wakeup.nudge('mail');
   }
 
+  /** Records that an announced message file is not visible yet, so that the next wait ends soon. */
   miss(): void {
     this.hasMissed = true;
   }

@@ -56,7 +56,7 @@ import { MailWait } from './mail-wait.ts';
 import type { Partners } from './partners.ts';
 import { PostedMail, type Posted } from './posted-mail.ts';
 
-/** The polling intervals of a master whose program serves or makes calls. */
+/** The default polling intervals, which suit a master whose program serves or makes calls. */
 const SERVING: MailPolling = { pollMs: HEARTBEAT_MS, outsideMs: 1_000, callers: null };
 
 /**
@@ -83,7 +83,9 @@ interface PeerAnnouncements {
 /** Another master of the view, whose register announces its mail. */
 export interface Sender {
   readonly rank: number;
+  /** The newest frame that has been read from its register. */
   readonly frame: () => Frame | null;
+  /** Reads its register again. */
   readonly poll: () => unknown;
 }
 
@@ -99,6 +101,7 @@ export const sendersByRank = (peers: Peers): MailSenders =>
   );
 
 export interface RegisterMailContext extends MailDirectoriesContext {
+  /** This master's register. */
   readonly own: OwnRegister;
   readonly senders: MailSenders;
   readonly clock: Pick<Clock, 'now'>;
@@ -136,6 +139,7 @@ export class RegisterMail implements ReplierMail {
   readonly endpoint: string;
   private readonly context: RegisterMailContext;
   private readonly directories: MailDirectories;
+  /** Quarantines files in the mailboxes whose names are not valid mail names. */
   private readonly noise: NoiseQuarantine;
   private readonly isOfMember: boolean;
   private senders: MailSenders;
@@ -149,8 +153,10 @@ export class RegisterMail implements ReplierMail {
   /** Answers that are being withheld because they were posted while this member was suspended. */
   private readonly held = new Set<Posted>();
   private readonly spills = new Set<Promise<void>>();
+  /** The mail from processes outside the view, as of the last listing. */
   private outside: readonly Announcement[] = [];
   private outsideAtMs = Number.NEGATIVE_INFINITY;
+  /** When mail was last sent to a process outside the view, or the mail from one last changed. */
   private outsideChangedAtMs = Number.NEGATIVE_INFINITY;
   /**
    * Whether the last listing showed a mailbox addressed to a rank other than root. If so, masters
@@ -434,6 +440,10 @@ export class RegisterMail implements ReplierMail {
     return kind === 'call' || this.incoming.get(peer)?.entries.has(`call ${name}`) === true;
   }
 
+  /**
+   * Encodes as many announcements for the next frame as fit in `roomBytes`, and starts writing the
+   * messages that cannot be embedded to files.
+   */
   private encodeAnnouncements(roomBytes: number): string {
     const wanted = this.posted.all.filter((mail) => this.shouldAnnounce(mail));
     const { announced, needsFile, waiting } = chooseAnnouncements(wanted, roomBytes);
@@ -550,6 +560,7 @@ export class RegisterMail implements ReplierMail {
     );
   }
 
+  /** Forgets the quarantined mail that its sender no longer announces. */
   private forgetIgnored(): void {
     const announced = new Set<string>();
     for (const [from, { entries }] of this.incoming)

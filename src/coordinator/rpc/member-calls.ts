@@ -44,8 +44,11 @@ export type MemberCallContext = Pick<
 interface BulletinReader {
   /** Called after registers have been read. Returns true if it has found something new. */
   readonly collect: () => boolean;
+  /** Whether a request of this member is waiting for its answer. */
   readonly isWaiting: () => boolean;
+  /** Whether other members have posted requests to this one, so that more are likely to follow. */
   readonly isServing: () => boolean;
+  /** Whether this member has posted answers that their recipients may not have read yet. */
   readonly hasUnreadAnswers: () => boolean;
 }
 
@@ -63,6 +66,7 @@ export class MemberCallService {
   private replying: Promise<void> | null = null;
   private reader: BulletinReader | null = null;
   private isPolling = false;
+  /** True while the last answers are being sent during an orderly shutdown. */
   private isDelivering = false;
 
   constructor(context: MemberCallContext) {
@@ -120,6 +124,7 @@ export class MemberCallService {
     this.mail.waiting.answeredAfter(waitedMs);
   }
 
+  /** Sets the procedures to serve. This has no effect once the replier has started. */
   serve(procedures: readonly Procedure[]): void {
     this.procedures = procedures;
   }

@@ -78,6 +78,7 @@ class OutsideMail implements MailPort {
     this.waking = this.keepWaking();
   }
 
+  /** Keeps creating the wake-up file for the active run, until `close` is called. */
   private async keepWaking(): Promise<void> {
     const { directory, clock } = this.ports;
     const { signal } = this.closing;
@@ -101,6 +102,7 @@ class OutsideMail implements MailPort {
     return this.directories.remove(to, kind, name);
   }
 
+  /** Lists root's answers to the calls that are still posted, each under the name of its call. */
   announced(): readonly Announcement[] {
     const listed = this.listed();
     return [...this.posted].flatMap((name) =>
@@ -119,6 +121,7 @@ class OutsideMail implements MailPort {
     return unlessFailing(() => this.directories.read(announcement, maxBytes)) ?? { kind: 'absent' };
   }
 
+  /** Does nothing, because `close` removes the whole mailbox, including any invalid files. */
   setAside(): Promise<void> {
     return Promise.resolve();
   }

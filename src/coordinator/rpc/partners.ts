@@ -30,6 +30,7 @@ const PARTNER_MS = 5_000;
  * callers goes stale.
  */
 const ROOT_BEAT_MS = 1_000;
+/** Root counts as silent once it has not written for this long. */
 export const ROOT_SILENT_MS = 2 * ROOT_BEAT_MS;
 /**
  * The number of unfollowed registers to scan per heartbeat. `withoutRoot` applies while root is
@@ -79,6 +80,7 @@ export class Partners {
   private readonly bursts: Bursts;
   private isClosed = false;
   private scannedAtMs = Number.NEGATIVE_INFINITY;
+  /** The sequence number of this master's latest register write, and when it was first noticed. */
   private ownWrite = { sequence: 0, atMs: 0 };
 
   constructor(context: PartnersContext, peers: Peers) {
@@ -97,6 +99,7 @@ export class Partners {
     this.bursts.clear();
   }
 
+  /** Switches to a new view. `peers.root` is null if this master is root itself. */
   enter(peers: Peers): void {
     const { own, clock } = this.context;
     this.peers = peers;
@@ -227,6 +230,10 @@ export class Partners {
     return [...new Set([...this.changed, ...this.all.filter(isDue)])];
   }
 
+  /**
+   * If a scan is due, returns the unfollowed registers that have gone longest without a poll.
+   * Returns none on root, which follows all members.
+   */
   private scan(): PeerRegister[] {
     const { root, ranks } = this.peers;
     if (root === null) return [];
@@ -259,8 +266,8 @@ export class Partners {
 
   /**
    * The ranks that may be calling this member, according to root's register. Root normally
-   * publishes caller-callee pairs in `calls`. Callers without a pair appear in `calling`, as do all
-   * callers if root does not use RPC itself or predates 0.2.0.
+   * publishes caller-callee pairs in its frame's `calls`. Callers without a pair appear in
+   * `work.all.calling`, as do all callers if root does not use RPC itself or predates 0.2.0.
    */
   private namedRanks(): readonly number[] {
     const { peers } = this;

@@ -7,7 +7,11 @@ export interface Posted extends WaitingMail {
   /** The encoded message, including its digest. */
   readonly text: string;
   readonly postedAtMs: number;
+  /** True once the message has been written to a file in the mailbox. */
   hasFile: boolean;
+  /**
+   * Keeps the message embedded in the register, even if that leaves later messages without space.
+   */
   staysInline?: boolean;
   /** True while the message's file is being written, or if writing it failed. */
   isStuck: boolean;

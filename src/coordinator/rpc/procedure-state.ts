@@ -47,12 +47,17 @@ interface Entry {
  */
 export type ApplyEffect = (entry: Entry) => Promise<void>;
 
+/** The state of each procedure as JSON text, by procedure name. */
 type States = Readonly<Record<string, string>>;
 
 const DONE = { ok: true, result: {} } as const;
 /** No validation is needed, because only `ProcedureState` calls these procedures. */
 const UNCHECKED = { checkArguments: () => '', checkResult: () => '' };
 
+/**
+ * The two procedures of the private replier. One stores a new state; the other stores an effect and
+ * then applies it. `isApplied` can always return false, because `apply` skips duplicates.
+ */
 const proceduresOf = (apply: ApplyEffect): Procedure[] => [
   {
     ...UNCHECKED,

@@ -41,6 +41,7 @@ export interface PublisherContext {
   readonly mail: MailPort;
   readonly log: Log;
   readonly now: () => number;
+  /** Called around each post and withdrawal, so that a test can stop the process there. */
   readonly onPoint: (point: PublisherPoint) => void;
   /** Called when a refusal is withdrawn or replaced. */
   readonly refusalGone: (to: string, name: string) => void;
@@ -82,6 +83,7 @@ export class Publisher {
   private readonly lanes = new SerialQueue();
   private readonly byKey = new Map<string, Item[]>();
   private readonly unposted = new Set<Item>();
+  /** The number of posts that found different content under the answer's name. */
   conflicts = 0;
 
   constructor(context: PublisherContext) {

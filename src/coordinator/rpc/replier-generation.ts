@@ -32,6 +32,7 @@ type OnFailure = (error: unknown) => void;
 
 export class ReplierGeneration {
   readonly state: ReplierState;
+  /** Null if the replier keeps its state only in memory. */
   private readonly journal: JournalPort | null;
   private readonly failed: OnFailure;
   private position: JournalPosition;
@@ -39,6 +40,9 @@ export class ReplierGeneration {
   private written = Promise.resolve();
   /** The changes collected in this event loop turn. `end` appends them to the journal. */
   private turn: { readonly changes: CallTableChange[]; readonly end: () => void } | null = null;
+  /**
+   * The size of the last snapshot, which determines how far the journal may grow before the next.
+   */
   private snapshotBytes = 0;
   private isCompacting = false;
   private readonly endController = new AbortController();
@@ -112,6 +116,7 @@ export class ReplierGeneration {
     return replaced;
   }
 
+  /** Shrinks the journal by writing a snapshot in the background, unless one is under way. */
   private compact(): void {
     if (this.hasEnded || this.isCompacting) return;
     this.isCompacting = true;
@@ -172,7 +177,8 @@ const readJournal = async (context: ReplierContext, rules: ReplierRules): Promis
 };
 
 /**
- * Recovers the state from the journal, resolves interrupted requests, and makes the result durable.
+ * Recovers the state from the journal, resolves the requests that were still executing when the
+ * previous generation ended, and makes the result durable.
  */
 export const startReplierGeneration = async (
   context: ReplierContext,

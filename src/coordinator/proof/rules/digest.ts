@@ -6,7 +6,7 @@
  * test vectors in test/unit/vectors/golden.json.
  *
  * Equal inputs give equal digests on every host. The digests are unkeyed, so they do not prove
- * authenticity.
+ * authenticity. Symbols in parentheses, such as X_g, are short names; g is the generation.
  *
  * A malformed argument is a bug and ends the process, so callers check `isGeneration` and
  * `isRenewalTiming` first. The exceptions are `lockIdentity` and `exchangeToken`, which tolerate a
@@ -201,10 +201,15 @@ export interface TranscriptFacts {
   readonly generation: Generation;
   /** In rank order; not empty. */
   readonly members: readonly { readonly rank: number; readonly client: string }[];
+  /** The lowest rank on each client. */
   readonly representatives: readonly number[];
+  /** The number of locks that were held, released and taken again. */
   readonly rounds: number;
+  /** The number of attempts on a held lock that were correctly refused. */
   readonly contentionChecks: number;
+  /** The number of released locks that another client was able to take. */
   readonly releaseChecks: number;
+  /** The number of masters that confirmed at the end that the tested files were not replaced. */
   readonly identityChecks: number;
   /** Default: flock. */
   readonly lock?: LockKind | undefined;

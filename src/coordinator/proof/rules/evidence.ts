@@ -7,6 +7,9 @@
  * proof's digest) all agree. The digests are unkeyed, so this does not show that the proof really
  * took place. Descriptions of hosts and mounts are for diagnosis only, and are not part of the
  * transcript.
+ *
+ * Here, a finding is a sentence that describes one inconsistency in a record. A record is `clean`
+ * if its proof had no error.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { check } from '../../../base/errors/assert.ts';
@@ -145,6 +148,7 @@ export const evidenceOf = (sources: EvidenceSources): Omit<Evidence, 'digest'> =
   };
 };
 
+/** Encodes the record of a result as the contents of its file, which end with their digest. */
 export const sealEvidence = (sources: EvidenceSources): Uint8Array => {
   const body = evidenceOf(sources);
   check(EVIDENCE.is({ ...body, digest: '0'.repeat(64) }), `evidence fits: ${EVIDENCE.why()}`);
@@ -210,7 +214,10 @@ const timeFindings = (record: Evidence): string[] => {
   return found;
 };
 
-/** The lock holders, counts and phases of a complete proof. */
+/**
+ * The lock holders, counts and phases that the record would have if its proof were complete.
+ * Records from older releases follow a different plan, which `legacyProofPlan` supplies.
+ */
 const expectedProofOf = (
   record: Evidence,
   { members, representatives }: Topology,

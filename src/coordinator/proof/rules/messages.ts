@@ -11,7 +11,10 @@ import type { Hex256 } from '../../../base/records/ids.ts';
 import { boundedText } from '../../../base/strings/error-text.ts';
 import { LOCK_TEXTS } from '../../../base/records/lock-texts.ts';
 
-/** Reports that this master's part of a phase succeeded. */
+/**
+ * Reports that this master's part of a phase succeeded. In some phases, `more` adds a value to
+ * announce to the other masters (`nonce`), or the read methods that returned current data (`ways`).
+ */
 export const passedMessage = (
   rank: number,
   more?: { readonly nonce?: string; readonly ways?: readonly PayloadPhase['ways'][number][] },
@@ -30,6 +33,10 @@ export const failedMessage = (rank: number, error: string): PayloadPhase => {
   return { ...passedMessage(rank), ok: false, error: boundedText(error) };
 };
 
+/**
+ * The message of the first phase, which identifies this master's client. `localError` says why this
+ * master cannot take part, or is null.
+ */
 export const membershipMessage = (
   member: Pick<PayloadMembership, 'rank' | 'client' | 'synthetic'>,
   localError: string | null,
@@ -42,6 +49,7 @@ export const membershipMessage = (
   localError: boundedText(localError ?? ''),
 });
 
+/** The message of the last phase, with the proof's digest, on which all masters must agree. */
 export const transcriptMessage = (
   rank: number,
   generation: Generation,
@@ -57,16 +65,21 @@ export const transcriptMessage = (
 
 export const NAME_WON_TWICE = 'the file system let several masters create one name';
 
+/** The error messages of a proof. Those whose keys start with `name` apply to `--lock names`. */
 export const LOCK_FAILURES = {
   nameTaken: (holder: number): string => `${NAME_WON_TWICE} (master ${holder} had it)`,
   nameRefused: (path: string): string => `was refused the free name ${path}`,
   nameForeign: (path: string): string => `${path} does not hold what its creator wrote`,
+  /** The directory that holds the lock files was replaced during a proof. */
   root: 'cluster lock root identity changed',
   rootBetween: 'cluster lock root identity changed between generations',
+  /** A lock file was replaced during a proof. */
   path: 'cluster lock path identity changed',
   pathBetween: 'cluster lock path identity changed between generations',
+  /** A lock file does not have the content expected for this job. */
   record: 'cluster lock record identity mismatch',
   missing: 'cluster lock file was missing or empty between generations',
+  /** This master obtained a lock while `holder` was holding it. */
   granted: (holder: number): string => `${LOCK_TEXTS.grantedToPeer} (master ${holder})`,
   /**
    * The master was refused a lock that nobody holds. The server may be allowing each client only
@@ -74,7 +87,13 @@ export const LOCK_FAILURES = {
    * prove mutual exclusion [P-85].
    */
   second: 'was refused a free lock: the server refuses a client that has another lock',
+  /** A file with other content already exists at `place`, where a lock file belongs. */
   foreign: (place: string): string => `cluster lock record identity mismatch (move ${place} away)`,
+  /**
+   * This message and the next three report an unexpected outcome (`state`) of an attempt to take a
+   * lock. In order, they cover a holder's own lock, a lock held by another master, a lock that
+   * nobody holds, and a lock that was just released.
+   */
   held: (state: string): string => `holder ${LOCK_TEXTS.wrongState} ${state}`,
   contending: (state: string): string => `contending ${LOCK_TEXTS.wrongState} ${state}`,
   free: (state: string): string => `free ${LOCK_TEXTS.wrongState} ${state}`,

@@ -46,14 +46,19 @@ export interface ProofMember {
   readonly rank: number;
   /** Client identity; empty only for a member that reports a local failure. */
   readonly client: string;
+  /**
+   * True if the client identity is fake. Tests use this to simulate several clients on one host.
+   */
   readonly synthetic: boolean;
 }
 
+/** How the members of a proof are distributed over clients. */
 export interface Topology {
   /** In rank order. */
   readonly members: readonly ProofMember[];
   /** Lowest rank of each client, in order of first appearance. */
   readonly representatives: readonly number[];
+  /** True if any member has a fake client identity. */
   readonly syntheticTopology: boolean;
 }
 
@@ -154,10 +159,15 @@ export const LOCK_PHASES = [
   'prepare',
   /** Every master opens all lock files before any is locked [P-66]. */
   'open',
+  /** Each holder takes its lock. */
   'held',
+  /** Every master checks that it is refused the locks that other masters hold. */
   'excluded',
+  /** Each holder writes a nonce and releases its lock. */
   'released',
+  /** A master on another client takes each lock, and reads the previous holder's nonce. */
   'reacquired',
+  /** Every master checks that the paths still lead to the files that were tested. */
   'namespace-identity-closed',
 ] as const;
 /**
@@ -176,7 +186,9 @@ export type ProofPhase = (typeof LOCK_PHASES)[number] | typeof ATTESTATION | typ
 export const lockPhasesOf = (kind?: LockKind): readonly ProofPhase[] =>
   LOCK_PHASES.map((phase) => (kind === 'names' && phase === 'open' ? RACE : phase));
 
+/** The first phase, in which the masters report their clients and any local failures. */
 export const MEMBERSHIP = 'membership';
+/** The last phase, in which the masters compare their digests of the proof. */
 export const TRANSCRIPT_COMMIT = 'qualification-transcript-commit';
 
 /** The phases of a complete proof, in order. Each is one exchange. */
@@ -207,13 +219,16 @@ export const proofMs = (
 export interface Counts {
   /** Locks that were held, released and taken again. */
   readonly rounds: number;
+  /** Attempts on a held lock that were correctly refused. */
   readonly contentionChecks: number;
+  /** Released locks that another client was able to take. */
   readonly releaseChecks: number;
   /**
    * The number of locks whose next holder read the previous holder's nonce, by at least one read
    * method.
    */
   readonly visibilityChecks: number;
+  /** Masters that confirmed at the end that the tested files were not replaced. */
   readonly identityChecks: number;
 }
 
@@ -309,6 +324,8 @@ export const evaluatePhase = (
 ): PhaseEvaluation<{ readonly progress: ProofProgress }> => {
   const { topology, locks } = progress;
   if (payloads.length !== topology.members.length) return refuse(INCOMPLETE_RESPONSE);
+  // In each phase, only certain masters announce a value in `nonce`, or report read methods in
+  // `ways`. Their success messages must fill in that field, and all others must leave it empty.
   const announce = new Set(phase === 'prepare' ? topology.representatives : []);
   if (phase === 'released') for (const { holder } of locks) announce.add(holder);
   if (phase === RACE) for (const { rank } of topology.members) announce.add(rank);

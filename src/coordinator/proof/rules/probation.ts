@@ -23,8 +23,8 @@ import {
 } from '../../../base/records/proof-failure.ts';
 
 /**
- * The ranks within a probation. A proof reports the error of the lowest failing rank, so the
- * candidate's own failure takes precedence over root's.
+ * The ranks within a probation, in which root is the examiner. A proof reports the error of the
+ * lowest failing rank, so the candidate's own failure takes precedence over root's.
  */
 export const CANDIDATE = 0;
 export const EXAMINER = 1;
@@ -62,7 +62,10 @@ const suspicionBy = (
 ): Suspicion | null =>
   suspicionOf(new Map([...hosts].filter(([rank]) => ranks.includes(rank))), failure);
 
-/** Prefers the host name, because ranks within a probation differ from the ranks that users see. */
+/**
+ * Names one side of the probation in a message. Prefers the host name, because ranks within a
+ * probation differ from the ranks that users see.
+ */
 const onHost = (host: string, rank: number): string =>
   host === '' ? `master ${rank}` : `on ${host}`;
 
@@ -78,6 +81,7 @@ const causeBetweenTwo = (facts: ProbationFacts, failure: ProofFailure): string |
   return suspicionText(suspicion, ofCandidate === ofRoot ? () => 'on either host' : onHost);
 };
 
+/** Whether a mount option of this side keeps every permitted lock type local to its host. */
 const isLocalByOption = ({ hosts, preference }: ProbationFacts, rank: number): boolean => {
   const mount = hosts.get(rank)?.mount;
   return mount !== undefined && optionThatKeepsLocal(mount, preference) !== null;

@@ -102,7 +102,10 @@ export const initialRenewalState = (
 export const newestOf = ({ generation, isInFlight }: RenewalState): Generation =>
   isInFlight ? generation + 1n : generation;
 
-/** True if root may begin the next generation: its delay has passed, or a caller requested it. */
+/**
+ * True if root may begin the next generation: its delay has passed, or it was requested explicitly.
+ * `askedUpTo` is the newest generation that has been requested.
+ */
 export const isDue = (state: RenewalState, nowSeconds: number, askedUpTo: Generation): boolean =>
   !state.isInFlight &&
   state.failures === 0 &&
@@ -171,6 +174,7 @@ export const validateRenewalResult = (
     : 'filesystem capability is not that of the view';
 };
 
+/** The state after a generation has ended, whether it succeeded or failed. */
 const ended = (state: RenewalState, elapsedMs: number): RenewalState => {
   const generation = state.generation + 1n;
   return {

@@ -35,6 +35,10 @@ export const isClient = (value: unknown): value is string =>
   (value.length <= CLIENT_CHARACTERS_MAX || Array.from(value).length <= CLIENT_CHARACTERS_MAX) &&
   !value.includes('\0');
 
+/**
+ * Whether the value has the shape of a capability: the file operations that passed this master's
+ * local probes, and the directories (roots) in which they were probed.
+ */
 export const isFileSystemCapability = (value: unknown): value is Capability =>
   typeof value === 'object' &&
   value !== null &&
@@ -116,6 +120,7 @@ export interface ProofEvidence extends Counts {
   readonly lock?: LockKind | undefined;
   readonly capability: Capability | null;
   readonly members: readonly ProofMember[];
+  /** The lowest rank on each client. */
   readonly representatives: readonly number[];
   readonly generation: Generation;
   /**

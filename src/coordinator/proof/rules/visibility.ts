@@ -34,6 +34,7 @@ export type VisibilityStep =
   | { readonly phase: string; readonly writer: number; readonly act: 'prepare' }
   /** Readers read the old contents, to fill their caches. */
   | { readonly phase: string; readonly writer: number; readonly act: 'prime' }
+  /** The writer makes one kind of write (`write`), or the readers wait to see it (`see`). */
   | {
       readonly phase: string;
       readonly writer: number;

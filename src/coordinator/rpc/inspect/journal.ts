@@ -93,6 +93,7 @@ const recoveryFindings = (recovery: JournalRecovery): string[] => {
 /** A stand-in reducer. Only the names of states are shown, so effects need not be applied. */
 const keepState = (_procedure: string, state: unknown): unknown => state ?? null;
 
+/** `isCut` is true if the segment ends in the middle of a line. */
 const linesFacts = (lines: readonly string[], isCut: boolean): OptionalFact[] => [
   fact('lines', `${isCut ? lines.length - 1 : lines.length}`),
   isCut && fact('last line', 'incomplete: it was not committed'),

@@ -45,6 +45,7 @@ import {
   type OptionalFact,
 } from '../../../base/records/inspection.ts';
 
+/** The call's session, slot and sequence number, or null for a call outside a session. */
 const headerOf = (call: Call): StepSequence | null => {
   const first = call.steps[0];
   if (first?.step !== 'sequence') return null;
@@ -82,6 +83,7 @@ const nameFindings = (context: InspectContext, address: SlotAddress | null): str
     : ['session, slot and sequence number do not match the file name'];
 };
 
+/** Checks the work digest, a checksum of what the call asks for and on whose behalf. */
 const workFindings = (call: Call): string[] => {
   const named = parseCredential(call.credential);
   if (!named.ok) return [];
@@ -270,6 +272,10 @@ const announcementFact = (announced: Announcement | null, context: InspectContex
   return fact('rings', `${head}: ${description.headline}${problems}`);
 };
 
+/**
+ * Describes the RPC entries in one write (frame) of a master's state file: root's list of who is
+ * calling whom, and the calls and answers that the master has sent.
+ */
 export const announcementFacts = (
   frame: Pick<Frame, 'epoch' | 'rank' | 'calls'>,
   context: InspectContext,
