@@ -29,6 +29,7 @@ export type FailureReason = 'deadline' | 'view' | 'cancelled' | 'mismatch' | 'br
 export const groupFailure = (reason: FailureReason, text: string): FlockstepError =>
   new FlockstepError('E_EXCHANGE', boundedText(text), { details: { reason } });
 
+/** The error message for a rank that does not exist in a group of `size` members. */
 export const noSuchRank = (rank: number | string, size: number): string =>
   `there is no rank ${rank}; ${size === 1 ? 'the only rank is 0' : `the ranks are 0 to ${size - 1}`}`;
 
@@ -41,6 +42,7 @@ export const ignoreRequestFailure = (error: unknown): void => {
   if (!isFlockstepError(error)) ignoreFailure(error);
 };
 
+/** The deadline and cancellation of one operation. `what` names the operation in error messages. */
 export class OperationWait {
   /** Aborted at the deadline or on cancellation. Its reason is the E_EXCHANGE error. */
   readonly signal: AbortSignal;

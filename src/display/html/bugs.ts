@@ -29,6 +29,9 @@ export interface BugFacts {
   readonly readHead: (path: string, bytesMax: number) => Buffer | null;
 }
 
+/**
+ * True if no input triggers the bug any more: it was fixed, or its inputs now trigger other bugs.
+ */
 const isGone = ({ fixedAt, movedTo }: Bug): boolean => fixedAt !== null || movedTo.length > 0;
 
 export const isOpenBug = (bug: Bug): boolean => bug.kind === 'crash' && !isGone(bug);
@@ -41,6 +44,7 @@ const timeOf = (at: number): string => `${momentText(at)} ${zoneText(at)}`;
 const commandOf = (place: string, ...id: string[]): Markup =>
   tag('code', shellWords(['flockstep', 'findings', place, ...id]));
 
+/** Renders the bug's crash report or, unless `isShown`, the command that prints it. */
 const renderBugReport = (bug: Bug, facts: BugFacts, isShown: boolean): Markup[] => {
   const path = reportPathOf(bug);
   if (path === null) return [];

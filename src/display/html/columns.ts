@@ -41,6 +41,7 @@ export interface ReportFacts extends Pick<
   readonly events: (endedAt: number) => ReportData['events'];
 }
 
+/** The letters of `ItemColumns.status`. An item that is not current gets `e` (earlier) instead. */
 const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
   done: 'd',
   failed: 'f',
@@ -55,6 +56,7 @@ const LETTERS: Readonly<Record<ItemResult['status'], string>> = {
  */
 const LINE_CHARACTERS = 100;
 const LINES_CHARACTERS = 4_000_000;
+/** Less frequent causes of failure are merged into one entry, `OTHERS`. */
 const CAUSES_MAX = 200;
 const PARAMETERS_MAX = 8;
 const FIELDS_MAX = 24;
@@ -119,8 +121,10 @@ const prepareForDisplay = (stored: ItemResult, { messageOf }: ReportFacts): Item
   return { ...result, parameters: [], fields, lastLine };
 };
 
+/** The text of the entry that stands for all causes after the first `CAUSES_MAX`. */
 const OTHERS = 'other causes';
 
+/** Groups the failed items by cause. */
 class Failures {
   private readonly causes = new FailureCauses();
   /**
@@ -157,9 +161,12 @@ class Failures {
   }
 }
 
+/** A column of strings, in which each distinct string is stored once. */
 interface TextColumn {
   readonly words: StringTable;
+  /** For each item, an index into `words`, or -1 if the item has no value. */
   readonly value: PackedList<number>;
+  /** Interns a string within this column's own size budget. */
   readonly store: ReturnType<typeof budgeted>;
 }
 
@@ -171,6 +178,10 @@ class NamedColumns {
   private readonly parameters = new Map<string, TextColumn>();
   private readonly fields = new Map<string, TextColumn>();
 
+  /**
+   * Adds the values of the item at `index`. The parameter `#`, the item's position among the
+   * inputs, gets no column.
+   */
   add({ parameters, fields = [] }: ItemResult, index: number): void {
     for (const { name, value } of parameters) {
       const column =
@@ -184,6 +195,7 @@ class NamedColumns {
     }
   }
 
+  /** Returns the finished columns, each padded to `count` items. */
   all(count: number): Packed<Parameter>[] {
     const headings = headingsOf(ITEM_HEADINGS, this.parameters.keys(), this.fields.keys());
     // The fields share one size budget, and earlier fields take priority.
@@ -204,6 +216,7 @@ class NamedColumns {
     return [...parameters, ...fields];
   }
 
+  /** Finds or creates the named column. Returns undefined if `most` other columns exist already. */
   private columnIn(
     columns: Map<string, TextColumn>,
     name: string,
@@ -219,10 +232,12 @@ class NamedColumns {
   }
 }
 
+/** What the first pass over the results finds. The second pass needs it to build the columns. */
 interface Survey {
   readonly count: number;
   /** The earliest start. */
   readonly from: number;
+  /** When the last command ended, or 0 if none has. */
   readonly endedAt: number;
   /**
    * The attempts that were followed by a retry. An item's last attempt is excluded, because its

@@ -14,6 +14,7 @@ export interface ItemColumns {
   readonly status: string;
   /** Milliseconds since `ReportData.from`. */
   readonly start: readonly number[];
+  /** The duration in milliseconds. */
   readonly took: readonly number[];
   /**
    * Index into `ReportData.hosts`. Likewise, `outcome`, `cause` and `line` are indexes into
@@ -30,11 +31,12 @@ export interface ItemColumns {
   readonly memory: readonly number[];
 }
 
-/** Attempts after which their item was tried again. */
+/** Attempts after which their item was tried again. `item` holds indexes into `ItemColumns`. */
 export type AttemptColumns = Pick<ItemColumns, 'start' | 'took' | 'host' | 'worker'> & {
   readonly item: readonly number[];
 };
 
+/** A column of the item table that shows a parameter or an output field. */
 export interface Parameter {
   readonly name: string;
   readonly values: readonly string[];
@@ -56,6 +58,11 @@ export interface ReportCause {
 export interface JobEvent {
   /** Milliseconds since `ReportData.from`; null if unknown. */
   readonly at: number | null;
+  /**
+   * What happened: masters started, joined or left (`view`), a lock proof ended (`proof`), masters
+   * or their leases were lost (`loss`), the file server was unavailable (`outage`), or a master
+   * aborted the run (`end`).
+   */
   readonly kind: 'view' | 'proof' | 'loss' | 'outage' | 'end';
   readonly text: string;
 }
@@ -74,17 +81,23 @@ export interface CoverageHistory {
   readonly at: readonly number[];
   readonly edges: readonly number[];
   readonly findings: readonly number[];
+  /**
+   * Totals for the whole exploration: children kept and discarded, and inputs imported from
+   * fuzzers.
+   */
   readonly kept: number;
   readonly discarded: number;
   readonly imported: number;
 }
 
+/** `unknown` means that only the job's results remain, without its coordination records. */
 export type ReportJobState = 'queued' | 'running' | 'finished' | 'stopped' | 'unknown';
 
 export interface ReportData {
   readonly version: 1;
-  /** Unix milliseconds, like `from`. */
+  /** When the report was generated, in Unix milliseconds. */
   readonly madeAt: number;
+  /** When the earliest attempt started, in Unix milliseconds. Other times are relative to this. */
   readonly from: number;
   /** Output directory. */
   readonly place: string;
@@ -99,12 +112,16 @@ export interface ReportData {
   /** The parameters of the items, followed by the fields parsed from their last lines of output. */
   readonly parameters: readonly Parameter[];
   readonly hosts: readonly string[];
+  /** The ways in which commands ended, such as "exit 3", "timed out" or the name of a signal. */
   readonly outcomes: readonly string[];
+  /** The items' last lines of output or, for failed items, their error messages. */
   readonly lines: readonly string[];
   readonly causes: readonly ReportCause[];
   readonly events: readonly JobEvent[];
+  /** The commands that the job has used, oldest first. */
   readonly commands: readonly string[];
   readonly machines: readonly Machines[];
+  /** The outcome of the lock proof, as text; '' if the job's records no longer exist. */
   readonly proof: string;
   readonly coverage?: CoverageHistory;
   /** The number of open bugs, if the job is an exploration. */

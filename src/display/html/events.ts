@@ -11,6 +11,10 @@ import type { Dated, JobRecords } from '../../jobs/reader/records.ts';
 import { compact } from '../../base/records/collections.ts';
 import { describeOutage } from '../text/outages.ts';
 
+/**
+ * Returns up to two events for each view: one for the masters that started, joined or left, and one
+ * for the masters and leases that were lost. `hostOf` maps a master's ID (incarnation) to its host.
+ */
 const viewEvents = (
   { views, losses }: JobRecords,
   hostOf: (incarnation: string) => string,

@@ -14,7 +14,7 @@ export interface Span {
   readonly kind: 'done' | 'failed' | 'retried';
 }
 
-/** Sorted by start. */
+/** Returns every attempt that has a known start and duration, sorted by start. */
 export const spansOf = ({ items, retried }: ReportData): Span[] => {
   const spans: Span[] = [];
   const take = (
@@ -37,11 +37,13 @@ export const spansOf = ({ items, retried }: ReportData): Span[] => {
 /** A gap of this length in which nothing ran counts as a pause, such as that between two runs. */
 const PAUSE_MS = 60_000;
 
+/** `earlier` counts the results of items that are not current. */
 export type StatusCounts = Record<'done' | 'failed' | 'running' | 'waiting' | 'earlier', number>;
 
 export interface Totals extends StatusCounts {
   /** From the first start to the last end, or to the time of the report if the job is running. */
   readonly wallMs: number;
+  /** The total length of the pauses (see `PAUSE_MS`). */
   readonly pausedMs: number;
   readonly commandMs: number;
   /** Mean number of concurrent commands, excluding pauses. */
@@ -98,6 +100,7 @@ const summed = (changes: Float64Array): number[] => {
   return Array.from(changes, (change) => (sum += change));
 };
 
+/** Divides `wallMs` into `steps` equal intervals, and samples the job at each boundary. */
 export const progressOf = (
   spans: readonly Span[],
   wallMs: number,
@@ -204,6 +207,7 @@ const STEPS = [
 const EQUAL_BINS_RATIO_MAX = 20;
 const PARTS_MAX = 12;
 
+/** Returns the bin boundaries for a histogram of durations from `least` to `most`. */
 const boundariesOf = (least: number, most: number): number[] => {
   if (most > EQUAL_BINS_RATIO_MAX * Math.max(1, least)) {
     const from = STEPS.findLastIndex((step) => step <= least);

@@ -10,6 +10,7 @@ const BLOCK_VALUES = 4096;
 export class PackedList<T extends string | number> {
   length = 0;
   private readonly blocks: Uint8Array[] = [];
+  /** The newest values, which are not compressed yet. */
   private values: T[] = [];
 
   push(value: T): void {
@@ -39,6 +40,7 @@ export class PackedList<T extends string | number> {
     yield* this.values;
   }
 
+  /** Serializes the list to a JSON array, one block at a time. */
   *json(): Generator<string> {
     yield '[';
     for (const block of this.blocks) yield `${inflateRawSync(block).toString().slice(1, -1)},`;

@@ -12,6 +12,7 @@ import { jsonParts, type Packed } from './packed-list.ts';
 
 const GENERATOR = '<meta name="generator" content="flockstep report" />';
 
+/** Whether a file that starts with this text was written by `flockstep report`. */
 export const isReportPage = (beginning: string): boolean => beginning.includes(GENERATOR);
 
 const gzipParts = async (parts: Iterable<string>): Promise<Buffer> => {
@@ -22,6 +23,7 @@ const gzipParts = async (parts: Iterable<string>): Promise<Buffer> => {
   return Buffer.concat(await chunks);
 };
 
+/** Fills in the template `page`. `sections` is the HTML for the bugs and the outdated results. */
 export const renderReportPage = async (
   page: string,
   data: Packed<ReportData>,

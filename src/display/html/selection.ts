@@ -22,6 +22,9 @@ export interface SortOrder {
   readonly isDescending: boolean;
 }
 
+/**
+ * Runs of digits are padded to this length, so that comparing them as text compares their values.
+ */
 const NUMBER_DIGITS = 15;
 
 /** A key for natural order: case-9 before case-10, 0.5 before 10. */
@@ -53,9 +56,14 @@ const ranksOf = (texts: readonly string[]): Float64Array => {
  */
 const STATUS_ORDER = 'frwde';
 
+/**
+ * Computes which items the table shows, and in what order. Unrelated to a run's selection of
+ * inputs.
+ */
 export class Selection {
   private readonly data: ReportData;
   private texts: string[] | null = null;
+  /** Caches the item indexes in each sort order that has been used. */
   private readonly orders = new Map<string, Uint32Array>();
 
   constructor(data: ReportData) {
@@ -79,6 +87,9 @@ export class Selection {
     return this.texts;
   }
 
+  /**
+   * Returns a number for each item by which to sort it, or a negative one if its value is unknown.
+   */
   private numbersOf(key: SortKey): ArrayLike<number> {
     const { items, hosts, outcomes, parameters } = this.data;
     const ranked = (texts: readonly string[], indexes: readonly number[]): ArrayLike<number> => {

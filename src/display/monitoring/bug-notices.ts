@@ -8,6 +8,7 @@ import { campaignLines, findingsHint, newBugsText } from '../text/campaign.ts';
 import type { JobNotification } from './notify.ts';
 import { SerialQueue } from '../../base/async/queues.ts';
 
+/** A master's report of `count` new bugs, with the job's statistics at that time. */
 type Found = Omit<Extract<MasterMessage, { kind: 'bug' }>, 'schema' | 'kind'>;
 
 const noticeOf = (
@@ -27,6 +28,7 @@ export class BugNotices {
   private readonly send: (notice: JobNotification) => Promise<void>;
   /** The output directory, for the command that the message suggests. */
   private readonly output: string;
+  /** The bugs for the next notification; null if there are none. */
   private waiting: Found | null = null;
   private readonly sending = new SerialQueue();
 

@@ -61,6 +61,7 @@ export const saveForPrinting = (output: string, write: (path: string) => void): 
   return path;
 };
 
+/** The item's position among the inputs, as stored in its `#` parameter; null if it has none. */
 const positionOf = ({ parameters = [] }: SettledLease): number | null => {
   const position = Number(parameters.find(({ name }) => name === '#')?.value);
   return Number.isSafeInteger(position) && position >= 0 ? position : null;
@@ -81,9 +82,11 @@ export class EndedItems implements AttemptListener {
   private readonly receiver: Receiver;
   private readonly host = hostname().slice(0, 128);
   private master: MasterId | null = null;
+  /** Resolves when the markers of output-gaps.ts exist and `began` has been sent. */
   private beginning: Promise<void> = Promise.resolve();
   /** Commands that have exited but whose results are not yet final, by lease. */
   private readonly ended = new Map<string, Ended>();
+  /** Whether an item that finished here was left unreported. */
   private hasSkipped = false;
 
   constructor(options: ItemOutputOptions, dirs: JobDirectories, receiver: Receiver) {
@@ -144,6 +147,11 @@ export class EndedItems implements AttemptListener {
     });
   }
 
+  /**
+   * Tells the receiver where to find one stream of the command's output: in the message itself
+   * (`base64`) or in a file. `isOwn` marks a temporary file, which the receiver deletes after
+   * printing it.
+   */
   private streamOf(stream: 'stdout' | 'stderr', { assignment, result }: Ended): Stream {
     const { bytes, sha256 } = result[stream];
     const base64 = result[`${stream}Base64`] ?? '';
@@ -183,6 +191,11 @@ export class EndedItems implements AttemptListener {
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'complete', ...this.master });
   }
 
+  /**
+   * Forwards two things that the receiver needs: the kind of lock that was proved, with which it
+   * locks the job log, and for `--keep-order` the position of the first unfinished item (null if
+   * none remains).
+   */
   onEvent(event: MasterEvent): void {
     if (event.kind === 'qualified' && event.lock !== undefined && this.options.joblog !== null)
       this.receiver.onMessage({ schema: 'flockstep-told-v1', kind: 'lock', lock: event.lock });

@@ -39,6 +39,7 @@ export class JoblogLock {
     this.retries = new RetryPolicy({ clock: new RealClock(), log: silentLog, memberTtlMs, signal });
   }
 
+  /** Acquires the lock, runs `work`, and releases the lock. */
   async hold(work: () => Promise<void>): Promise<void> {
     const lock = await this.retries.retry(() => this.acquire());
     try {
@@ -52,6 +53,7 @@ export class JoblogLock {
     this.ports.locks.close?.();
   }
 
+  /** The highest number among the job's lock files, or 0 if there are none. */
   private latestNumber(): number {
     const names = this.ports.directory.listFresh(layout.outputs(this.epoch)) ?? [];
     return Math.max(

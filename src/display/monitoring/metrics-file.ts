@@ -12,7 +12,9 @@ import type { JobProgress } from '../../jobs/reader/state.ts';
 import { formatMetrics, NO_FIGURES, type Figures } from '../text/metrics.ts';
 import { total } from '../../base/records/collections.ts';
 
+/** The minimum interval between writes while the job runs. */
 const WRITE_MS_MIN = 4_000;
+/** The period over which the rate of finishing items is averaged. */
 const RECENT_MS = 60_000;
 /** Deadline for the final write. */
 const FINAL_WRITE_MS = 30_000;
@@ -98,10 +100,13 @@ export class MetricsFile {
   /** Output directory of the job. */
   private readonly output: string;
   private readonly onFailure: (error: FlockstepError) => void;
+  /** The latest statistics of each master on this host. */
   private readonly known = new Map<number, Figures>();
+  /** The number of finished items at each write within the last `RECENT_MS`. */
   private samples: { readonly ended: number; readonly atMs: number }[] = [];
   private writtenAtMs = Number.NEGATIVE_INFINITY;
   private writing: Promise<void> | null = null;
+  /** Whether the last write failed. Only the first of consecutive failures is reported. */
   private hasFailed = false;
 
   constructor(
@@ -171,6 +176,7 @@ export class MetricsFile {
     );
   }
 
+  /** Takes a sample, and returns how many items finished since the oldest one, and in what time. */
   private recent({ done, failed }: Figures): JobProgress['recent'] {
     const now = { ended: done + failed, atMs: performance.now() };
     this.samples = [...this.samples.filter(({ atMs }) => now.atMs - atMs <= RECENT_MS), now];

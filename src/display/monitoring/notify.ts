@@ -15,15 +15,30 @@ import { bugCountOf, formatBugTitle } from '../text/campaign.ts';
 import { lastLine } from '../../base/strings/error-text.ts';
 import { exactEnvironment } from '../../host/process/raw-bytes.ts';
 
+/** The job's output directory, and its coordination directory (`dir`). */
 export interface JobDirectories {
   readonly output: string;
   readonly dir: string;
 }
 
 const LIMIT_MS = 30_000;
+/** How long to wait for the rest of a failed command's stderr, which the warning quotes. */
 const STDERR_DRAIN_MS = 500;
 const STDERR_CHARACTERS_MAX = 4_096;
 
+/**
+ * The values of FLOCKSTEP_EVENT.
+ *
+ * - `done`: all items have finished, though some may have failed.
+ * - `failures`: the run reached `--max-failures`.
+ * - `finding`: `--stop-on-finding` stopped the run.
+ * - `time`: the run reached its time limit.
+ * - `disk-full`, `lock`: a full disk or a failed lock proof stopped the run.
+ * - `stopped`: the run was stopped on request.
+ * - `failed`: some other error stopped the run.
+ * - `alone`: all other hosts were dropped. The job continues.
+ * - `bug`: an exploration found a bug. The job continues.
+ */
 export type Event =
   | 'done'
   | 'failures'
@@ -151,11 +166,14 @@ export class Notifier {
     this.print = print;
   }
 
+  /** Starts the command without waiting for it, unless this kind of event was already sent. */
   notify(notice: JobNotification): void {
     if (!this.sent.has(notice.event)) this.sent.set(notice.event, this.send(notice));
   }
 
-  /** Resolves when the command has ended or timed out. */
+  /**
+   * Runs the command even if the event was sent before. Resolves when it has ended or timed out.
+   */
   async send(notice: JobNotification): Promise<void> {
     const environment = environmentOf(notice, this.settings);
     const text = `${notice.message}\n`;

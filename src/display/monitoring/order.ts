@@ -6,7 +6,9 @@
  * first item that it knows to be unfinished, and missing positions before that one are skipped.
  */
 export class InOrder<T> {
+  /** The items that are waiting for their turn, by position. */
   private readonly held = new Map<number, T>();
+  /** The position to emit next. Positions start at 1. */
   private next = 1;
   /**
    * The last two "first unfinished" positions that each master reported. The lower one is used,
@@ -31,7 +33,9 @@ export class InOrder<T> {
     this.emitConsecutive();
   }
 
-  /** Records that the master will send no more items. */
+  /**
+   * Records that the master will send no more items, by overwriting both of its last two reports.
+   */
   onMasterEnd(master: number): void {
     this.setFirstOpen(master, Infinity);
     this.setFirstOpen(master, Infinity);

@@ -11,6 +11,11 @@ import {
 } from '../../base/strings/error-text.ts';
 import { plural } from '../../base/strings/words.ts';
 
+/**
+ * A summary of a job's batch jobs. `running` includes the `suspended` ones, `waiting` counts the
+ * queued ones, and `reasons` says why they are queued. `trouble` is set if the batch system did not
+ * answer, and `lastEnd`, if no batch job remains, says how the last one ended.
+ */
 export type Allocations = NonNullable<Status['allocations']>;
 
 const REASONS_SHOWN = 5;
@@ -102,6 +107,7 @@ export const statusWithAllocations = (status: Status, allocations: Allocations |
 /** Returns the named batch system's option for excluding a host, if it has one. */
 type ExcludeHostAdvice = (system: string) => string | undefined;
 
+/** Advice on what to do about a host that was not allowed to join the job. */
 const refusalAdvice = ({ system }: Allocations, adviceOf: ExcludeHostAdvice): string => {
   const option = adviceOf(system);
   const how =
@@ -152,6 +158,7 @@ export const jobCause = (
   item: null,
 });
 
+/** Describes the state of the batch jobs as one of the causes that `why` prints, with a remedy. */
 const causeOf = (allocations: Allocations): ReportedCause => {
   const { system, running, waiting, trouble, reasons } = allocations;
   const text = `Allocations: ${allocationsText(allocations).replace(/\.$/, '')}.`;
@@ -205,6 +212,7 @@ const withRemedy = (
   return { ...cause, remedy: remedies[cause.cause] ?? cause.remedy };
 };
 
+/** Adds a cause for a node that was rejected, unless `causes` already has one. */
 const withRefusal = (causes: ReportedCause[], { refusal }: Allocations): ReportedCause[] => {
   if (refusal === undefined || causes.some(({ cause }) => cause === 'refused-hosts')) return causes;
   return [...causes, jobCause('refused-hosts', `A node was not allowed to join: ${refusal}`)];
@@ -228,6 +236,11 @@ export const whyWithEarlyEnd = (why: Why, end: string | null): Why => {
  */
 const SILENT: ReadonlySet<ReportedCause['cause']> = new Set(['sleeping-master', 'silent-master']);
 
+/**
+ * Adds a cause for the suspended batch jobs, and removes the causes that the suspension explains or
+ * contradicts. The new cause comes first, unless the existing main cause still applies and needs
+ * the user's attention.
+ */
 const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
   const { system, running, suspended = 0 } = allocations;
   const queued = causeOf(allocations);
@@ -250,6 +263,11 @@ const whyWithSuspension = (why: Why, allocations: Allocations): Why => {
     : { ...why, exitCode: 0, causes: [cause, ...others] };
 };
 
+/**
+ * Adapts the findings of `why` to a submitted job: adds the state of its batch jobs as a cause, and
+ * replaces advice that assumes manually started masters. `allocations` is null if the job was not
+ * submitted.
+ */
 export const whyWithAllocations = (
   given: Why,
   allocations: Allocations | null,
@@ -264,8 +282,10 @@ export const whyWithAllocations = (
   const { running, waiting, reasons, trouble } = allocations;
   const cause = causeOf(allocations);
   const others = why.causes.filter((each) => !NO_MASTER_CAUSES.has(each.cause));
+  // Nothing was filtered out, so masters are running. Mention batch jobs only if some are queued.
   if (others.length === why.causes.length)
     return waiting === 0 ? why : { ...why, causes: [...why.causes, cause] };
+  // No master is running, and no batch job is known that could start one.
   if (running + waiting === 0) {
     if (why.causes[0]?.cause === 'finished') return why;
     if (trouble === undefined && others.some((each) => each.cause === 'paused'))
@@ -276,6 +296,7 @@ export const whyWithAllocations = (
     // may still exist.
     return { ...why, causes: trouble === undefined ? [...causes, cause] : [cause, ...others] };
   }
+  // No master is running yet, but batch jobs exist.
   const main = { ...cause, text: `The job is waiting for its nodes. ${cause.text}` };
   const exitCode = running === 0 && reasons.every(needsAction) ? 1 : 0;
   return { ...why, exitCode, causes: [main, ...others] };

@@ -26,11 +26,16 @@ export const formatBugTitle = (title: string): string => {
 };
 
 /**
- * Undefined if the crashes were recorded in storage format 4, which does not group them into bugs.
+ * The number of open bugs. Undefined if the crashes were recorded in storage format 4, which does
+ * not group them into bugs.
  */
 export const bugCountOf = ({ bugs, crashes }: Campaign): number | undefined =>
   bugs ?? (crashes === 0 ? 0 : undefined);
 
+/**
+ * Summarizes the bugs, crashes and hangs. `places` is the number of source lines at which the open
+ * bugs crash, and is set only if some of them share one.
+ */
 export const findingsText = (campaign: Campaign): string => {
   const { crashes, hangs, unreproduced = 0, fixedBugs = 0, places } = campaign;
   const bugs = bugCountOf(campaign);
@@ -52,7 +57,10 @@ export const limitTexts = ({ discardedFindings = 0, unexamined = 0 }: Campaign):
       `${crashesText(unexamined)} not examined: same coverage as a frequently seen bug`,
   ]);
 
-/** `jobArguments` are the command-line arguments that identify the job. */
+/**
+ * Suggests the `findings` command, if there is anything for it to list. `jobArguments` are the
+ * command-line arguments that identify the job.
+ */
 export const findingsHint = (
   { crashes, hangs, fixedBugs = 0 }: Campaign,
   jobArguments: readonly string[],
@@ -76,7 +84,10 @@ export const newBugsText = ({ count, id, title }: NewBugs): string =>
 const fuzzersLine = ({ instances, active, executions }: NonNullable<Status['fuzzers']>): string =>
   `fuzz   ${active} of ${plural(instances, 'fuzzer')} running, ${plural(executions, 'execution')}`;
 
-/** Each line starts with a label that is seven characters wide. */
+/**
+ * The full statistics, or no lines if the job is not an exploration. Each line starts with a label
+ * that is seven characters wide.
+ */
 export const campaignLines = (campaign?: Campaign, fuzzers?: Status['fuzzers']): string[] => {
   if (campaign === undefined) return [];
   const { edges, kept, discarded, imported, newestBug, secondsSinceNewEdge: seconds } = campaign;

@@ -1,11 +1,14 @@
 /** Groups failures by cause, by removing the item-specific parts from their messages. */
 
+/** A quoted string that contains a digit or a slash, and so is probably specific to one item. */
 const QUOTED = /'[^']*[\d/][^']*'|"[^"]*[\d/][^"]*"/g;
+/** A hexadecimal address, hash or UUID. */
 const IDENTIFIER = /\b(?:0x[0-9a-f]+|(?=[0-9a-f-]*\d)[0-9a-f]{8}[0-9a-f-]*)\b/gi;
 const PATH = /[^\s'"(),:;<=>[\]|]*\/[^\s'"(),:;<=>[\]|]*/g;
 const NUMBER = /\d+(?:[.,:]\d+)*/g;
 const LETTER = /\p{L}/u;
 const LETTER_OR_DIGIT = /[\p{L}\d]/u;
+/** An ellipsis followed by any further ellipses, dots and slashes, which are merged into it. */
 const PLACEHOLDERS = /\u2026[\u2026./]*/g;
 
 /**
@@ -21,6 +24,7 @@ export interface GroupableFailure {
   readonly values: readonly string[];
   /** From the ledger, e.g. "exit status 3". */
   readonly reason: string;
+  /** The kind of finding, such as "crash", if the item is one in an exploration. */
   readonly finding: string | null;
   readonly message: string;
 }

@@ -5,6 +5,10 @@ import { abridgeList } from './format.ts';
 
 const ACTIONS_SHOWN = 50;
 
+/**
+ * The rows of the disk usage table: the key in `Collection.space`, the title, and the options of
+ * `gc` that free the space (null if none does).
+ */
 const ROWS = [
   ['current', 'current results', null],
   ['files', '  of which output files', '--yes --files (the items stay done)'],

@@ -30,13 +30,16 @@ import type { LockKind } from '../../base/records/lock-kinds.ts';
 
 type MountOf = HostFacts['mount'] & { readonly mountPoint: string };
 
+/** What `doctor` has found out about a directory. */
 export interface DoctorSources {
   readonly directory: string;
+  /** The same directory on a second mount (`--peer-dir`), if one was given. */
   readonly peerDirectory: string | null;
   readonly host: string;
   readonly kernel: string;
   readonly mount: MountOf | null;
   readonly peerMount: MountOf | null;
+  /** The outcome of each probe: a single test of the file system. */
   readonly readings: Doctor['probes'];
   readonly diagnoses: readonly Diagnosis[];
   readonly elapsedMs: number;
@@ -45,6 +48,9 @@ export interface DoctorSources {
 const OPTIONS_CHARACTERS_MAX = 4096;
 const OPTIONS_LISTED_MAX = 200;
 
+/**
+ * Converts a mount for the record. `telling` lists the options that affect sharing between hosts.
+ */
 const mountOf = (mount: MountOf | null): Doctor['mount'] => {
   if (mount === null) return null;
   const { type, source, mountPoint, options } = mount;

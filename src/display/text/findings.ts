@@ -24,6 +24,7 @@ export interface FindingsView {
   readonly place: readonly string[];
   /** The number of leading digits needed to distinguish all bug IDs in the job. */
   readonly idCharacters: number;
+  /** Whether to suggest `--minimize`, which needs a recorded build of the target. */
   readonly canMinimize: boolean;
   readonly momentText: (milliseconds: number) => string;
   /** The totals that `status` shows. */
@@ -52,6 +53,7 @@ const movedText = ({ movedTo }: ListedBug, { idCharacters }: FindingsView): stri
 const stateText = ({ state }: ListedBug): string =>
   state === 'unreproduced' ? 'not reproduced' : state;
 
+/** Joins lines into output that is safe to print, keeping their tabs. */
 const textOf = (lines: readonly string[]): string =>
   lines.map((line) => `${line.split('\t').map(printable).join('\t')}\n`).join('');
 
@@ -108,6 +110,7 @@ const limitLines = ({ discardedFindings, unexamined }: Findings): string[] =>
       `unexamined: ${plural(unexamined, 'input')} that crashed with the same coverage as a frequently seen bug`,
   ]);
 
+/** Explains the difference if the bugs' counts do not add up to the totals that `status` shows. */
 const countLines = (bugs: readonly ListedBug[], { totals }: FindingsView): string[] => {
   const { crashes, hangs } = totals;
   const seen = bugs.reduce((sum, { count }) => sum + count, 0);
@@ -125,6 +128,9 @@ const hintLines = (bugs: readonly ListedBug[], { idCharacters }: FindingsView): 
     return `hint:       ${fewNames(ids)}: ${hint}`;
   });
 
+/**
+ * Points out bugs that crash at the same source line. Each of `groups` holds the bugs of one line.
+ */
 const placeLines = (groups: readonly ListedBug[][], { idCharacters }: FindingsView): string[] =>
   groups.flatMap((bugs) => {
     const top = bugs[0]?.frames[0];

@@ -3,6 +3,7 @@ import type { Environment } from '../../base/records/environment.ts';
 
 const CODES = { red: 31, green: 32, yellow: 33, bold: 1, inverse: 7 } as const;
 
+/** Wraps text in the ANSI codes for a style, or returns it unchanged if `colour` is false. */
 export const paint = (text: string, how: keyof typeof CODES, colour: boolean): string =>
   colour ? `\u001b[${CODES[how]}m${text}\u001b[0m` : text;
 
@@ -35,7 +36,9 @@ export const wrap = (text: string, width: number): string[] => {
 export const abridgeList = (entries: readonly string[], max: number): readonly string[] =>
   entries.length > max ? [...entries.slice(0, max), `and ${entries.length - max} more`] : entries;
 
-/** Pads the cells of each column to one width. */
+/**
+ * Pads the cells of each column to one width. Columns that `isNumber` accepts are right-aligned.
+ */
 export const alignColumns = (
   rows: readonly (readonly string[])[],
   isNumber?: (column: number) => boolean,

@@ -71,7 +71,10 @@ const describeWaitWithDuration = (wait: GroupWaitStatus, whom?: string): string 
   `${wait.type === 'probe' ? 'polled' : 'waited'} ${formatRoughDuration(wait.seconds)} ` +
   describeWaitTarget(wait, whom);
 
-/** Picks the most informative of the operations that a member is waiting on. */
+/**
+ * Picks the most informative of the operations that a member is waiting on: preferably one that
+ * involves all members, and a claim or a probe (a poll for messages) only as a last resort.
+ */
 const mainWaitOf = ({ state, waits }: GroupMemberStatus): GroupWaitStatus | undefined => {
   if (state !== 'waits' && state !== 'computes') return undefined;
   const round = waits.find(isRound);
@@ -125,6 +128,8 @@ class Explanation {
       const wait = mainWaitOf(member);
       return `${member.state} ${wait === undefined ? '' : describeWaitTarget(wait)}`;
     });
+    // Waiting sets are ranked by size, ahead of all others. The extra 0.5 breaks a tie in favour of
+    // members that are waiting in a collective.
     const weightOf = ([first, ...others]: readonly GroupMemberStatus[]): number => {
       const wait = first && mainWaitOf(first);
       return wait === undefined ? 0 : others.length + (wait.type === 'collective' ? 1.5 : 1);
@@ -145,7 +150,8 @@ class Explanation {
 
   /**
    * Names the ranks being waited for. If there is only one, also describes what that member is
-   * doing.
+   * doing, which may be waiting in turn. `depth` is the number of that "which" clause in the
+   * sentence, counted from 1.
    */
   private describeAwaited({ ranks }: GroupWaitStatus, depth: number): string {
     const [member, ...others] = [...this.remaining].filter(({ rank }) => ranks.includes(rank));
@@ -223,6 +229,7 @@ export const interruptionText = (group: GroupStatus): string => {
   return `${head} ${lastWaitsText(group)}`.trimEnd();
 };
 
+/** Describes what the members were waiting for when the group stopped; '' if none was waiting. */
 const lastWaitsText = ({ members }: GroupStatus): string => {
   const sets = new Map<string, number[]>();
   for (const member of members) {

@@ -33,17 +33,19 @@ export interface ScreenLine {
  * its slowest item.
  */
 export interface SelectableRow {
+  /** Identifies the row across refreshes, so that it stays selected when the rows move. */
   readonly key: string;
   /** The item whose output is shown when the row is opened; null if the host is not running any. */
   readonly item: string | null;
   readonly name: string;
+  /** Set for a host, whose item is still running, and absent for a failure. */
   readonly isRunning?: true;
 }
 
 export interface JobScreen {
   readonly status: Status;
   readonly sort: Sort;
-  /** Key of the selected entry; '' if none. */
+  /** The key of the selected row; '' if none. */
   readonly chosen: string;
   /** The command that lists the results, shown once the job has ended. */
   readonly results: string;
@@ -112,6 +114,10 @@ const progressLine = (status: Status): string => {
   return `${progressBar(ended, items)} ${ended} of ${total} items${failures}${rate === '' ? '' : `, ${rate}`}`;
 };
 
+/**
+ * While the job runs, shows only a failed lock proof. Otherwise, shows the error that ended the
+ * job, if any, and the command that lists its results.
+ */
 const endLines = ({ status, results }: JobScreen): ScreenLine[] => {
   const { state, abort, proof } = status;
   if (state === 'running')
@@ -131,6 +137,7 @@ const selectableLine = (text: string, isChosen: boolean, how?: ScreenLine['how']
   ...(isChosen ? { how: 'inverse' as const } : how === undefined ? {} : { how }),
 });
 
+/** The table of busy hosts, which may use `room` lines below its header. */
 const hostLines = (screen: JobScreen, columns: number, room: number): ScreenLine[] => {
   const rows = busyHosts(screen);
   const { head, line } = hostTable(rows, screen.sort, columns);
@@ -213,6 +220,8 @@ export const jobLines = (screen: JobScreen, size: Size): ScreenLine[] => {
       .map((text) => ({ text, how: 'red' as const })),
     { text: '' },
   ];
+  // Besides `top`: the header of the hosts, the line of idle hosts, and a blank line and header for
+  // the failures.
   const fixed =
     top.length +
     (hosts.length > 0 ? 1 : 0) +
@@ -249,6 +258,7 @@ export const helpLines = (size: Size): ScreenLine[] =>
     size,
   );
 
+/** The screen that shows one item's output. */
 export interface OutputScreen {
   readonly title: string;
   readonly lines: readonly string[];

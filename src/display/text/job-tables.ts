@@ -15,11 +15,13 @@ export interface HostRow {
   /** The number of masters on the host that have stopped sending heartbeats. */
   readonly silent: number;
   readonly workers: number;
+  /** The number of commands that are running. */
   readonly busy: number;
   readonly done: number;
   readonly failed: number;
   /** The longest time since the last heartbeat of any master on the host. */
   readonly seenSeconds: number;
+  /** The item that has been running on the host for the longest time; null if none is running. */
   readonly slowest: NonNullable<Master['slowest']> | null;
 }
 

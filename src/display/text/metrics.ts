@@ -3,6 +3,12 @@ import type { MasterMessage } from '../../base/records/generated/master-message.
 import type { JobProgress } from '../../jobs/reader/state.ts';
 import { bugCountOf, formatBugTitle } from './campaign.ts';
 
+/**
+ * A master's statistics. `masters`, `pending`, `running`, `done` and `failed` describe the whole
+ * job. `workers`, `busy` (commands running), `failures` (failed attempts) and `commandMs` describe
+ * only this master. `provedAt` is the time of the last successful lock proof in Unix milliseconds,
+ * or 0.
+ */
 export type Figures = Omit<Extract<MasterMessage, { kind: 'figures' }>, 'schema' | 'kind'>;
 
 export const NO_FIGURES: Figures = {
@@ -55,6 +61,7 @@ interface Metric {
   }[];
 }
 
+/** A single sample, or none if the value is null, which omits the metric. */
 const one = (value: number | null): Metric['samples'] => (value === null ? [] : [{ value }]);
 
 const by = (label: string, values: Readonly<Record<string, number>>): Metric['samples'] =>

@@ -16,6 +16,10 @@ import { duration, plural, printable } from '../../base/strings/words.ts';
 import { withKind } from '../../base/records/lock-kinds.ts';
 import { outageText, recoveryText } from '../../base/strings/outage-text.ts';
 
+/**
+ * `live` updates one line in place, `lines` prints a new line at intervals, and `none` prints no
+ * progress.
+ */
 export type ProgressMode = 'live' | 'lines' | 'none';
 
 export interface ProgressSink {
@@ -72,6 +76,11 @@ interface Throughput {
   readonly ms: number;
 }
 
+/**
+ * Formats the progress bar and counts. `leftMs` is the estimated time left, if known. The rate
+ * comes from `throughput` if given, so that it excludes the items of earlier runs, and otherwise
+ * from all finished items.
+ */
 export const formatCounterLine = (
   counters: Counters,
   elapsedMs: number,
@@ -182,7 +191,11 @@ export class ProgressPrinter {
   readonly #options: ProgressOptions;
   readonly #startedMs: number;
   #isRoot = false;
+  /** When the counters were last printed. */
   #drawnMs: number;
+  /**
+   * Whether the live line is on the screen, and must be cleared before anything else is printed.
+   */
   #isDrawn = false;
   #latest: Counters | null = null;
   /**
@@ -192,6 +205,7 @@ export class ProgressPrinter {
   #printedCounts: string | null = null;
   readonly #timeLeft = new TimeLeft();
   #isResumed = false;
+  /** Whether this run has listed its inputs. */
   #hasImported = false;
   /**
    * For a resumed job, tracks how many items have finished since this run's first progress event.
@@ -260,6 +274,9 @@ export class ProgressPrinter {
     this.#latest = null;
   }
 
+  /**
+   * Prints `why` after `WAITING_MS`, unless the masters connect or another wait replaces it first.
+   */
   #wait(why: string): void {
     if (this.#options.mayLead === false) return;
     clearTimeout(this.#waiting);
@@ -267,6 +284,10 @@ export class ProgressPrinter {
     this.#waiting.unref();
   }
 
+  /**
+   * Decides whether to print an event. Call it once per event, because it counts the failures and
+   * stops that it sees.
+   */
   #isShown(event: MasterEvent): boolean {
     if (event.kind === 'refused-input' || event.kind === 'resting') return true;
     // The watchdog (frontends/run/guard.ts) prints these events, because it works even while the
@@ -291,6 +312,7 @@ export class ProgressPrinter {
     return this.#stopShown > before;
   }
 
+  /** Records the latest counters, and prints them if the refresh interval has passed. */
   #count(counters: Counters): void {
     if (!this.#isRoot || counters.isOpening === true) return;
     if (this.#isResumed) {

@@ -16,6 +16,7 @@ import { withKind } from '../../base/records/lock-kinds.ts';
 
 export type { Qualification };
 
+/** Stands in for the details of a master whose host is unknown. */
 const NOWHERE = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
 
 const membersOf = (outcome: QualificationOutcome): Qualification['members'] =>
@@ -112,6 +113,7 @@ const memberRows = (record: Qualification): string[] =>
 
 const milliseconds = (value: number): string => `${value.toFixed(value < 10 ? 1 : 0)} ms`;
 
+/** Lists how long a write by one master took to become visible to another. */
 const visibilityRows = ({ visibility }: Qualification): string[] => {
   if (visibility === null) return [];
   const { verdict: how, measurements, deadlineMs, error } = visibility;
@@ -123,6 +125,7 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
   return [`  visibility  ${how}${remark} (delays do not affect the lock result)`, ...rows];
 };
 
+/** Summarizes the lock proofs (generations), if more than one was run. */
 const generationRow = ({ generations }: Qualification): string[] => {
   if (generations.length < 2) return [];
   const times = generations.map(({ elapsedMs }) => elapsedMs).toSorted((a, b) => a - b);
@@ -135,7 +138,8 @@ const generationRow = ({ generations }: Qualification): string[] => {
 };
 
 /**
- * The text that `flockstep qualify` prints. It ends with a newline.
+ * The text that `flockstep qualify` prints. It ends with a newline. Unless `full` is set, it has
+ * only the conclusion and any error.
  *
  * @internal Intended for the CLI. The wording may change.
  */

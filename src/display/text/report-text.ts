@@ -51,6 +51,7 @@ export interface TextContext {
 
 /** The report lists at most this many causes of failures, and as many refused inputs. */
 const FAILURES_SHOWN = 5;
+/** The width to which a row is shortened. Rows of failures may use more on a wider terminal. */
 const COLUMNS = 79;
 const NAME_COLUMNS = 40;
 
@@ -71,6 +72,7 @@ const stateOf = (report: Report): string =>
 const briefStateOf = (report: Report): string =>
   report.remaining === 0 && report.incomplete !== true ? finishedCounts(report) : stateOf(report);
 
+/** The colour, the outcome to print in that colour, and any plain text that follows it. */
 type Headline = readonly ['red' | 'green' | 'yellow', string, string?];
 
 /** Whether a run with `--only` succeeded while other items of the job are unfinished or failed. */
@@ -80,6 +82,10 @@ const concernsOtherItems = (report: Report, { hasOnly }: TextContext): boolean =
   report.error === null &&
   report.remaining + report.failed > 0;
 
+/**
+ * Chooses the headline. Its counts exclude `earlier`, the done items outside this run's selection.
+ * `published` is the number of done items.
+ */
 const headlineOf = ({ earlier = 0, ...whole }: Report, context: TextContext): Headline => {
   const report = { ...whole, items: whole.items - earlier, published: whole.published - earlier };
   const { error, exitCode, failed, items, published } = report;

@@ -4,7 +4,7 @@ import { printable } from '../../../base/strings/words.ts';
 export type ElementChild = Node | string | number;
 export type ElementAttributes = Readonly<Record<string, string | number | boolean>>;
 
-/** A false attribute is omitted; a true one is set without a value. */
+/** Creates an element. A false attribute is omitted; a true one is set without a value. */
 export const el = <K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: ElementAttributes = {},
@@ -90,8 +90,9 @@ export const asTable = (
 };
 
 /**
- * A stacked bar, in which each `part` is a fraction of the full width. It is hidden from screen
- * readers, because the same numbers appear next to it as text.
+ * A stacked bar, in which each `part` is a fraction of the full width and each `kind` is the CSS
+ * class that colours it. The bar is hidden from screen readers, because the same numbers appear
+ * next to it as text.
  */
 export const stackedBar = (parts: readonly { readonly part: number; readonly kind: string }[]) => {
   const element = el('span', { class: 'bar', 'aria-hidden': 'true' });

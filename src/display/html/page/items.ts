@@ -40,6 +40,7 @@ const STATUS: Readonly<Record<string, string>> = {
 
 interface Column {
   readonly title: string;
+  /** Null if the table cannot be sorted by this column. */
   readonly key: SortKey | null;
   readonly text: (item: number) => string;
   readonly className: string;
@@ -65,6 +66,7 @@ const numberCells =
     return value < 0 ? '' : text(value);
   };
 
+/** Returns a cell formatter for a column that stores indexes into `texts`. */
 const indexed = (indexes: readonly number[], texts: readonly string[]): Column['text'] =>
   numberCells(indexes, (at) => texts[at] ?? '');
 
@@ -144,7 +146,9 @@ export class ItemTableView {
   private readonly selection: Selection;
   private filter = EVERYTHING;
   private order: SortOrder = { key: 'input', isDescending: false };
+  /** The indexes of the items that match the filter, in display order. */
   private rows: Uint32Array;
+  /** The selected row, as an index into `rows`. */
   private chosen: number | null = null;
   private isPrinted = false;
 
@@ -157,9 +161,13 @@ export class ItemTableView {
     spellcheck: 'false',
   });
   private readonly status = el('select', { 'aria-label': 'Status' });
+  /** Buttons that show the active cause and host filters, and remove them when clicked. */
   private readonly chips = el('span', { class: 'chips' });
   private readonly count = el('output', { for: 'search' });
   private readonly head = el('tr', { 'aria-rowindex': 1 });
+  /**
+   * `above` and `below` are empty spacers that take the place of the rows that are not in the DOM.
+   */
   private readonly above = el('tbody', { 'aria-hidden': 'true' });
   private readonly body = el('tbody');
   private readonly below = el('tbody', { 'aria-hidden': 'true' });
@@ -204,7 +212,7 @@ export class ItemTableView {
     this.drawHead();
   }
 
-  /** Call this once the element is in the document. */
+  /** Sizes the table and draws its first rows. Call this once the element is in the document. */
   fit(): void {
     // Size the pane for the total number of items rather than the number of matches, so that the
     // page layout does not shift while the user searches.
@@ -252,6 +260,7 @@ export class ItemTableView {
     this.arrange();
   }
 
+  /** Applies the filter and the sort order, clears the selection and scrolls to the top. */
   private arrange(): void {
     this.rows = this.selection.rows(this.filter, this.order);
     this.chosen = null;

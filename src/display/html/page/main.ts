@@ -27,6 +27,7 @@ const unpackReport = async (packed: string): Promise<ReportData> => {
   return (await new Response(stream).json()) as ReportData;
 };
 
+/** One statistic in the page's header. `kind` is an optional CSS class. */
 const figure = (value: string, name: string, kind = ''): HTMLElement =>
   el('div', kind === '' ? {} : { class: kind }, el('dt', {}, name), el('dd', {}, value));
 

@@ -15,9 +15,12 @@ import {
 } from './time-charts.ts';
 import { momentText } from '../../text/time.ts';
 
+/** The number of time intervals in the progress charts. */
 const STEPS = 400;
+/** The number of rows in the table that accompanies a chart. */
 const ROWS = 10;
 
+/** The allowed distances between ticks (1, 2, 5, 10, 20, ...), so that no count is fractional. */
 const wholeNumbers = Array.from({ length: 30 }, (_, index) => {
   const first = [1, 2, 5][index % 3] ?? 1;
   return first * 10 ** Math.floor(index / 3);

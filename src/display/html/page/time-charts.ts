@@ -15,6 +15,10 @@ const SYNC = 'time';
 export const colourOf = (name: string): string =>
   getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 
+/**
+ * Formats the labels of the time axis. `splits` are the ticks in Unix seconds, and `step` is the
+ * distance between them. The date is shown only at the first tick of each day.
+ */
 const timesOfAxis = (_: uPlot, splits: number[], _axis: number, _space: number, step: number) => {
   let before = '';
   return splits.map((split) => {
@@ -29,6 +33,7 @@ const timesOfAxis = (_: uPlot, splits: number[], _axis: number, _space: number, 
   });
 };
 
+/** An axis in the page's style, with `more` overriding the defaults. */
 export const axisOf = (more: uPlot.Axis): uPlot.Axis => ({
   stroke: () => colourOf('quiet'),
   grid: { stroke: () => colourOf('line'), width: 1 },
@@ -51,9 +56,10 @@ const KEYS = 'Zoom: drag, + or −. Pan: ← or →. Reset: double-click or 0.';
 
 export class TimeCharts {
   private readonly plots: { readonly plot: uPlot; readonly place: HTMLElement }[] = [];
-  /** Unix seconds. */
+  /** The start and end of the job, in Unix seconds. */
   private readonly from: number;
   private readonly to: number;
+  /** True while `show` is applying a new range to the charts. */
   private isMoving = false;
   private isPrinted = false;
 
@@ -102,11 +108,13 @@ export class TimeCharts {
     return plot;
   }
 
+  /** Clamps a range to the job's. Returns the job's whole range if the result would be empty. */
   private within(min: number | null, max: number | null): [number, number] {
     const [from, to] = [Math.max(this.from, min ?? this.from), Math.min(this.to, max ?? this.to)];
     return from < to ? [from, to] : [this.from, this.to];
   }
 
+  /** Zooms every chart to this range. */
   show(min: number, max: number): void {
     if (this.isMoving) return;
     this.isMoving = true;

@@ -19,6 +19,7 @@ import {
 } from './time-charts.ts';
 import { momentText, formatTrimmedDuration } from '../../text/time.ts';
 
+/** The height that the lanes share. The limits below can make the chart shorter or taller. */
 const HEIGHT = 640;
 const LANE_MAX = 12;
 const LANE_MIN = 0.5;
@@ -29,8 +30,10 @@ const LANE_MIN = 0.5;
 const BAND_MIN = 15;
 const GAP = 3;
 const NAME_CHARACTERS = 20;
+/** An event is described when the pointer is closer than this to its marker. */
 const NEAR_PX = 4;
 
+/** All the lanes of one host. `top` is the band's distance in pixels from the top of the chart. */
 interface Band {
   readonly host: HostLanes;
   readonly top: number;
@@ -52,9 +55,11 @@ const bandsOf = (hosts: readonly HostLanes[]): { bands: Band[]; height: number }
 /** In drawing order: later kinds cover earlier ones. */
 const KINDS = ['done', 'retried', 'failed'] as const satisfies readonly Span['kind'][];
 
+/** The horizontal scale of the timeline. */
 interface Stretch {
-  /** Width in canvas pixels; `at` maps a time to its offset from the left edge. */
+  /** The width of the plot area, in canvas pixels. */
   readonly width: number;
+  /** Maps a time, in milliseconds since the job began, to its offset from the left edge. */
   readonly at: (time: number) => number;
 }
 
@@ -106,6 +111,9 @@ const renderLanes = (lanes: readonly (readonly Span[])[], stretch: Stretch): HTM
   return canvas;
 };
 
+/**
+ * Draws the executions in the visible time range. `from` is the job's start, in Unix milliseconds.
+ */
 const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
   const { ctx: context, bbox } = plot;
   const ratio = devicePixelRatio;
@@ -128,6 +136,10 @@ const drawBands = (plot: uPlot, bands: readonly Band[], from: number): void => {
     }
 };
 
+/**
+ * Marks each event with a vertical line. Lock proofs get only a short tick, because they are
+ * frequent.
+ */
 const drawEvents = (plot: uPlot, events: readonly JobEvent[], from: number): void => {
   const { ctx: context, bbox } = plot;
   for (const { at, kind } of events) {
@@ -259,6 +271,9 @@ const chartOf = (
   };
 };
 
+/**
+ * Returns null if nothing has run. `choose` is called with the index of an item that is clicked.
+ */
 export const timelineSection = (
   data: ReportData,
   spans: readonly Span[],

@@ -55,6 +55,10 @@ import { STORED_LISTING } from '../../../base/records/generated/stored-listing.t
 import { parseJson } from '../../../base/strings/json.ts';
 import { INSPECT_BYTES_MAX, inspectorRow, sealedRecordRow, type InspectorRow } from './rows.ts';
 
+/**
+ * The result of inspecting one file. Here, a finding is a problem with the file, not a crash found
+ * by an exploration.
+ */
 export interface Inspection
   extends Required<Omit<Description, 'verdict'>>, Pick<Description, 'verdict'> {
   readonly facts: readonly Fact[];
@@ -152,6 +156,7 @@ export const detectSchema = (bytes: Uint8Array): string | null => {
 
 const isPadding = (byte: number): boolean => byte === 0x20 || byte === 0x0a || byte === 0;
 
+/** Builds the result for a file that cannot be parsed. `headline` gives the reason. */
 const rejected = (
   bytes: Pick<Uint8Array, 'length'>,
   about: { readonly exitCode: 1 | 69; readonly record?: string; readonly kind?: string },
@@ -167,6 +172,7 @@ const rejected = (
   findings: [printable(headline)],
 });
 
+/** Captures the name of a schema without its version. */
 const STEM = /^(flockstep-[a-z-]+)-v[0-9]+$/;
 
 /** Explains why `ROWS` has no entry for a schema. */
@@ -179,6 +185,7 @@ const unknownText = (schema: string): string => {
     : `unknown version: its schema is ${schema}, but this release reads ${known}`;
 };
 
+/** Builds the result for a file that was parsed. */
 const described = (
   bytes: Uint8Array,
   about: { readonly record: string; readonly kind: string },
@@ -199,6 +206,7 @@ const inspectSchemaless = (bytes: Uint8Array, context: InspectContext): Inspecti
   if (bare !== null) return described(bytes, { record: '', kind: bare.kind }, bare.description);
   if (bytes.length === 0)
     return rejected(bytes, { exitCode: 1 }, 'empty: nothing was ever written');
+  // A register that has not been written yet consists only of padding.
   if (bytes.length >= 2 * REGISTER_PAGE_BYTES && bytes.every(isPadding)) {
     const row = ROWS.get(FRAME.schema) as InspectorRow;
     return inspectRecord(bytes, FRAME.schema, row, { name: '', clusterKey: null });

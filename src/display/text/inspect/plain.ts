@@ -28,6 +28,10 @@ import { parseJson } from '../../../base/strings/json.ts';
 export const decodeFileText = (bytes: Uint8Array): string =>
   Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('utf8');
 
+/**
+ * Describes the file that marks a coordination directory. Here and below, a string result is the
+ * reason why the file is damaged.
+ */
 export const describeMarker = (bytes: Uint8Array): Description | string => {
   const text = decodeFileText(bytes);
   const mark = parseJson(text);
@@ -58,8 +62,8 @@ export const describeMpiRanks = (bytes: Uint8Array): Description | string => {
 };
 
 /**
- * Parses an append-only file. An unterminated last line is not an error, because the write may
- * still be in progress.
+ * Parses an append-only file with one JSON record per line, and returns the valid records as
+ * `whole`. An unterminated last line is not an error, because the write may still be in progress.
  */
 const parseAppendOnly = <T extends { readonly kind: string }>(
   bytes: Uint8Array,
@@ -98,6 +102,7 @@ export const describeLogIndex = (bytes: Uint8Array): Description => {
   };
 };
 
+/** Describes the cache of the rows that `results` prints: a header line, followed by the rows. */
 export const describeListing = (bytes: Uint8Array): Description | string => {
   const end = bytes.indexOf(0x0a) + 1;
   const opened = openRecord(bytes.subarray(0, end), STORED_LISTING);
@@ -140,8 +145,10 @@ export const describeNotes = (bytes: Uint8Array): Description => {
   };
 };
 
+/** The content of a lock file that the lock proof uses. Captures the file's ID. */
 const CLUSTER_LOCK = /^symcc-cross-host-lock-v1\n([0-9a-f]{64})\n$/;
 
+/** Returns a problem if the content does not match `digest`, which comes from the file's name. */
 const checkName = (bytes: Uint8Array, digest: string | undefined): string[] =>
   contentDigest(bytes) === digest ? [] : ['its file name does not match its checksum'];
 

@@ -91,6 +91,11 @@ const lineText = (line: LineReading): string => {
   return line.kind === 'blank' ? 'not written yet' : `damaged: ${line.reason}`;
 };
 
+/**
+ * Lists what a frame says about its master. `contribution` is the master's message at the current
+ * file barrier, and `decision` is the root master's outcome for a phase of it. `probe` and `vote`
+ * belong to the check that no work remains.
+ */
 const frameFacts = (frame: Frame, context: InspectContext): OptionalFact[] => {
   const { contribution: word, decision, work, probe, vote, renewal, stop, failure } = frame;
   return [
@@ -174,6 +179,7 @@ export const describeRegister = (
   };
 };
 
+/** Describes the summary of the job's progress that the root master publishes. */
 export const describeOverview = (bytes: Uint8Array): Description | string => {
   const latest = parseLatestRecord(bytes, OVERVIEW);
   if (latest?.ok !== true)
@@ -227,6 +233,11 @@ export const describeProof = (bytes: Uint8Array, context: InspectContext): Descr
   };
 };
 
+/**
+ * The kinds of file that consist of one sealed (digest-protected) record. The names of kinds and
+ * facts appear in `--json` and must not change; inspect.ts gives some of them clearer labels for
+ * the text output.
+ */
 export const RECORD_ROWS: readonly InspectorRow[] = [
   sealedRecordRow('roster record', ROSTER, RECORD_BYTES_MAX, (roster) => ({
     headline: `a master of run ${roster.run} started on ${roster.host}, ${rankText(roster.rank)} of ${roster.size}`,
