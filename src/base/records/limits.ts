@@ -51,7 +51,7 @@ export const SHARDS_MAX = 64;
  *   bytes without error messages).
  *
  * Larger decisions go into separate payload files, so the size is bounded for any number of
- * masters.
+ * masters. `callRoomBytes` is extra space for RPC messages (see CALL_ROOM_BYTES).
  */
 export const registerCapacityBytes = (masters: number, callRoomBytes = 0): number => {
   const inlined = Math.min(masters, MASTERS_INLINE_MAX);
@@ -79,10 +79,13 @@ export const RECORD_BYTES_MAX = 1024 * 1024;
 export const EVIDENCE_BYTES_MAX = 16 * 1024 * 1024;
 /** How many proof evidence records a job retains, in addition to the first. */
 export const EVIDENCE_KEPT_MAX = 64;
-/** 4096 operations of at most 2 KiB each. */
+/** The size limit for a ledger transaction: 4096 operations of at most 2 KiB each. */
 export const TRANSACTION_BYTES_MAX = 8 * 1024 * 1024;
 export const TRANSACTION_OPERATIONS_MAX = 4096;
-/** Enough for about 12 million done items in a shard, or 2 million unfinished ones. */
+/**
+ * The size limit for a shard's snapshot: enough for about 12 million done items, or 2 million
+ * unfinished ones.
+ */
 export const SNAPSHOT_BYTES_MAX = 1024 * 1024 * 1024;
 /** By default, a shard writes at least this many transactions between snapshots. */
 export const SNAPSHOT_EVERY_DEFAULT = 1024;
@@ -96,6 +99,7 @@ export const SNAPSHOT_EVERY_FACTOR_MAX = 16;
 export const HEARTBEAT_MS = 250;
 /** The shortest poll interval of a master that waits for a view. */
 export const RENDEZVOUS_POLL_MS = 25;
+/** The largest allowed `--cluster-timeout`, which is the time limit for one lock proof. */
 export const CLUSTER_TIMEOUT_MS_MAX = 3_600_000;
 /** A write is late if a reader cannot see it this long after learning of it. */
 export const VISIBILITY_DEADLINE_MS = 2_000;
@@ -115,6 +119,7 @@ export const OWN_NAME_TIMEOUT_MS = 2_000;
  * How long an incomplete record is assumed to be a write in progress before it counts as damaged.
  */
 export const DAMAGE_TIMEOUT_MS = 2_000;
+/** The default timeout of the probes, which check the file system from a single host. */
 export const PROBE_TIMEOUT_MS_DEFAULT = 5_000;
 
 /** The size limit for a copied input, or for an output file that becomes a new item. */
@@ -161,7 +166,9 @@ export const ADDITION_BYTES_MAX = 256 * 1024 * 1024;
  */
 export const REQUEST_RECORD_BYTES_MAX = 80 * 1024 * 1024;
 
-/** The longest path and name that Linux accepts: PATH_MAX without its final NUL, and NAME_MAX. */
+/**
+ * The longest path and file name that Linux accepts: PATH_MAX without its final NUL, and NAME_MAX.
+ */
 export const HOST_PATH_BYTES_MAX = 4095;
 export const HOST_NAME_BYTES_MAX = 255;
 
@@ -176,4 +183,5 @@ export const DIRECTORY_NAMES_MAX = 1000;
  * longest interval between heartbeats.
  */
 export const OUTAGE_MS_MIN = 10_000;
+/** The minimum, default (`fallback`) and maximum of `--outage-timeout`. */
 export const OUTAGE_TIMEOUT_MS = { least: 1_000, fallback: 30 * 60_000, most: 7 * 86_400_000 };

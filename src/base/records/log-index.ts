@@ -16,7 +16,9 @@ export const indexPathOf = (logPath: string): string => `${logPath.replace(/\.nd
 
 /** What the index notes about one line of the log. */
 export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
+  /** The item's name, if the line gives one. */
   readonly name: string | null;
+  /** The command left background processes running, which were then killed. */
   readonly leftoversKilled: boolean;
   /** The line's length, including its newline. */
   readonly bytes: number;
@@ -24,8 +26,7 @@ export interface IndexedLine extends Pick<LogRecord, 'item' | 'token'> {
 
 /**
  * Builds the index line for log lines that were written at the offset `from`. Returns null if the
- * log is still small enough to scan, and none of the lines has `leftoversKilled` set. That flag
- * means that the command left background processes running, which were then killed.
+ * log is still small enough to scan, and none of the lines has `leftoversKilled` set.
  */
 export const buildLogIndex = (from: number, lines: readonly IndexedLine[]): LogIndex | null => {
   const items = new Map<
@@ -109,6 +110,10 @@ export const queryOfItem = (key: string): IndexQuery => ({
   isWanted: (item) => item === key,
 });
 
+/**
+ * Parses the lines of an index, and returns where the wanted items are in the log. Damaged lines
+ * are skipped, so the parts of the log that they describe become gaps.
+ */
 export const parseIndex = (
   lines: Iterable<{ readonly text: string | null }>,
   { mention, isWanted }: IndexQuery,

@@ -4,7 +4,10 @@
 
 const NAME = /^([0-9a-f]{32})\.([1-9][0-9]{0,15})\.json$/;
 
-/** Returns null if `name` is not the name of a state file. */
+/**
+ * Splits a file name into the member's ID and the state's sequence number. Returns null if `name`
+ * is not the name of a state file.
+ */
 export const parseStateFileName = (
   name: string,
 ): { readonly id: string; readonly number: number } | null => {
@@ -12,6 +15,6 @@ export const parseStateFileName = (
   return id === undefined ? null : { id, number: Number(number) };
 };
 
-/** Whether the member is waiting for an operation that involves all members. */
+/** Whether an operation that a member is waiting for involves all members. */
 export const isRound = ({ type }: { readonly type: string }): boolean =>
   type === 'collective' || type === 'recover';

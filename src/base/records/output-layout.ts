@@ -16,8 +16,8 @@ export const isLegacyStageGroup = (name: string): boolean =>
   /^[0-9a-f]{12}-[0-9a-f]{16}$/.test(name);
 
 /**
- * The path of an empty marker file that only masters create. Its absence reveals that something
- * else deleted and recreated the directory.
+ * The path of an empty marker file in `directory`. Only masters create it, so its absence reveals
+ * that something else deleted and recreated the directory.
  */
 export const markerFileIn = (directory: string): string => `${directory}/made`;
 
@@ -47,8 +47,8 @@ export const outputLayout = {
    */
   retired: '.flockstep-retired',
   /**
-   * The trash directory into which one `gc` run moves results before deleting them
-   * (jobs/gc/removal.ts).
+   * The trash directory into which one `gc` run, identified by `removal`, moves results before
+   * deleting them (jobs/gc/removal.ts).
    */
   bin: (removal: string): string => `.flockstep-bin-${removal}`,
   /** The default of `--afl-sync`. */
@@ -68,6 +68,7 @@ export const stageOwnerOf = (epoch: string): string => epoch.slice(0, 12);
  * operation at a time.
  */
 export class StageLayout {
+  /** The epoch prefix in stage names, or '' if they have none. */
   readonly owner: string;
   private readonly digits: number;
 
@@ -80,10 +81,15 @@ export class StageLayout {
     return this.owner === '' ? `${item}-${token}` : `${item}-${token}.${this.owner}`;
   }
 
+  /** The stage of the attempt that runs under the lease with this token. */
   attempt(item: string, token: number): string {
     return `${STAGE_DIRECTORY}/${item.slice(0, this.digits)}/${this.name(item, token)}`;
   }
 
+  /**
+   * One master's copy of the `--with` results. `random` distinguishes it from other masters'
+   * copies.
+   */
   shared(random: string): string {
     return `${SHARED_DIRECTORY}/${this.owner}-${random}`;
   }
@@ -107,6 +113,7 @@ export class StageLayout {
     return `${this.attempt(item, token)}/${stream}`;
   }
 
+  /** The attempt's result record, which stays here until it is published. */
   sealed(item: string, token: number): string {
     return `${this.attempt(item, token)}/result.json`;
   }
@@ -138,7 +145,7 @@ export const failedStreamName = (
 export interface StageName {
   readonly item: string;
   readonly token: number;
-  /** '' if the name has no epoch. */
+  /** The prefix of the job's epoch, or '' if the name has none. */
   readonly owner: string;
 }
 
@@ -155,6 +162,6 @@ export const parseStageName = (name: string): StageName | null => {
 export const tableName = (epoch: string, random: string): string =>
   `${epoch.slice(0, 12)}-${random}.jsonl`;
 
-/** With `epoch`, accepts only the tables of that job. */
+/** Whether `name` has the form of a `tableName`. With `epoch`, it must belong to that job. */
 export const isTableName = (name: string, epoch: string | null = null): boolean =>
   /^[0-9a-f]{12}-[0-9a-f]{16}\.jsonl$/.test(name) && name.startsWith(epoch?.slice(0, 12) ?? '');

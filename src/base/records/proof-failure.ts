@@ -21,6 +21,7 @@ export type FailureKind =
   | 'granted-twice'
   /** The mount does not implement this type of lock. */
   | 'lock-unsupported'
+  /** A lock call failed with ENOLCK, as it does if the NFS lock daemon is unreachable. */
   | 'no-lock-service'
   /**
    * The process and thread limit prevented the lock process (the helper that makes lock calls) from
@@ -51,11 +52,13 @@ export interface ProofFailure {
   readonly hasLikelyCause: boolean;
 }
 
+/** With fewer free processes and threads than this, the lock process cannot start. */
 const THREADS_OF_LOCK_PROCESS = 8;
 
 const ORIGIN = /^master (\d+) (.+?) failed: (.*)$/s;
 /** Written by host/process/task-limits.ts. */
 const FREE_TASKS = /only (\d+) of \d+ processes and threads are left here/;
+/** Matches the text that precedes the errno in the message of a failed lock call. */
 const BEFORE_ERRNO = `\\b(${lockCallFailed('(flock|fcntl)', '')}|${LOCK_TEXTS.wrongState} )`;
 const UNSUPPORTED = new RegExp(`${BEFORE_ERRNO}(ENOSYS|EOPNOTSUPP)\\b`);
 const NO_SERVICE = new RegExp(`${BEFORE_ERRNO}ENOLCK\\b`);
@@ -71,8 +74,8 @@ const isAtTaskLimit = (text: string): boolean => {
 };
 
 /**
- * Definite failures are tested first, so that a message with several causes is never mistaken for a
- * timeout.
+ * Classifies an error text. Definite failures are tested first, so that a message with several
+ * causes is never mistaken for a timeout.
  */
 const kindOf = (text: string): FailureKind => {
   const { grantedToPeer, grantedLocally, lockFile, serviceHangs, processEnded } = LOCK_TEXTS;

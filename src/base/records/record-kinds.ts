@@ -33,4 +33,5 @@ export { WANTED, type Wanted } from './generated/wanted.ts';
 export type Frame = Omit<WrittenFrame, 'calls'> & { calls: unknown };
 export const FRAME: RecordKind<Frame> = WRITTEN_FRAME;
 
+/** A program that the job's command runs, as recorded in a revision (version) of the command. */
 export type Program = NonNullable<Revision['programs']>[number];

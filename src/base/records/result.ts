@@ -46,8 +46,10 @@ export interface Execution {
   readonly durationMs: number;
   readonly stdout: ContentName & { readonly truncated: boolean };
   readonly stderr: ContentName & { readonly truncated?: boolean };
+  /** The part of the stream that the record will hold. */
   readonly stdoutBase64: string;
   readonly stderrBase64?: string;
+  /** The subdirectories of {out} that the record lists. */
   readonly directories?: Result['directories'];
 }
 
@@ -86,8 +88,8 @@ export interface ContentName {
 }
 
 /**
- * Drops a trailing character that was split by truncation, so that the output can still be stored
- * as text.
+ * Decodes the part of a stream that goes into the record. If the stream was truncated (`isCut`) in
+ * the middle of a character, drops that character, so that the output can still be stored as text.
  */
 const decodeStoredOutput = (base64: string, isCut: boolean): ReturnType<typeof textOrBase64> => {
   const kept = Buffer.from(base64, 'base64');
@@ -95,6 +97,7 @@ const decodeStoredOutput = (base64: string, isCut: boolean): ReturnType<typeof t
   return textOrBase64(isBeginning ? kept.subarray(0, wholeCharacters(kept)) : kept);
 };
 
+/** Copies the `keys` that are defined in `attempt` into `picked`, and returns `picked`. */
 const pick = <K extends keyof AttemptResult>(
   attempt: Partial<Pick<AttemptResult, K>> | undefined,
   keys: readonly K[],
@@ -125,9 +128,11 @@ export interface ResultParts {
   readonly result: Execution;
   /** The details of the attempt, which the ledger also stores. */
   readonly attempt?: AttemptResult;
+  /** The stored files of the streams that are too long for the record. */
   readonly streams?: { readonly stdout: ContentName | null; readonly stderr: ContentName | null };
   /** Why the item failed. */
   readonly reason?: string;
+  /** The files that the command left in {out}. */
   readonly files: readonly Readonly<ResultFile>[];
 }
 
@@ -172,6 +177,7 @@ export interface BuiltResult {
   readonly value: Result;
 }
 
+/** Builds a result record and appends its digest. */
 export const sealResult = (parts: ResultParts): BuiltResult => {
   const { epoch, lease, result, files, attempt, streams, reason } = parts;
   const { parent = null, parameters } = lease;
@@ -249,11 +255,12 @@ export const partsOfResult = (record: Result): Omit<ResultParts, 'lease'> => {
 /** Like `sealResult`, but returns only the serialized record. */
 export const buildResult = (parts: ResultParts): Uint8Array => sealResult(parts).record;
 
+/** Parses a record, and verifies its digest and schema. */
 export const openResult = (bytes: Uint8Array): Opened<Result> => openRecord(bytes, RESULT);
 
 const NEWLINE = 0x0a;
 
-/** Yields each line with its newline, and omits an incomplete last line. */
+/** Yields each line of a `--results table` file with its newline. Omits an incomplete last line. */
 export function* linesOfTable(bytes: Uint8Array): Generator<Uint8Array> {
   for (let start = 0; ;) {
     const end = bytes.indexOf(NEWLINE, start) + 1;

@@ -10,6 +10,7 @@ const OF_PATH = /^_path_[0-9a-f]{16}$/;
 export const nameOfPath = (path: string): string =>
   `_path_${hash('sha256', tidyPath(path)).slice(0, 16)}`;
 
+/** Whether the name was derived from a path, because the user gave none. */
 export const isUnnamed = (name: string): boolean => OF_PATH.test(name);
 
 export const withText = (name: string): string => (isUnnamed(name) ? '--with' : `--with ${name}`);

@@ -10,6 +10,7 @@ export const outageDurationText = (ms: number): string => {
   return `${formatCompactDuration(1000 * (seconds - restSeconds))} ${restSeconds}s`;
 };
 
+/** A file system call that has not returned: its name and the path that it operates on. */
 type Call = Readonly<Record<'call' | 'path', string>>;
 
 export const slowCallText = ({ call, path }: Call): string => `${call} on ${printable(path)}`;

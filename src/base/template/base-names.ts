@@ -5,6 +5,7 @@
  */
 import type { Parameters } from '../records/items/item.ts';
 
+/** Matches the text inside a basename placeholder, which ends in `/` or `/.` but not in `//`. */
 const BASE_NAME = /(?<!\/)\/\.?$/;
 
 const trimmed = (path: string): string => path.replace(/(?<=[^/])\/+$/, '');

@@ -22,32 +22,45 @@ const ATTEMPT_DIRECTORY_STUB = '/dev/null';
 
 export interface PathCandidate {
   readonly text: string;
+  /**
+   * Where the text comes from: `{name}` for a column, `workdir`, or `C.W` for word W of command C.
+   * Command 0 is the command line itself, and the rest are the commands in its scripts.
+   */
   readonly place: string;
+  /**
+   * How the command uses the text, if that is known:
+   * - `read`: it redirects standard input from it.
+   * - `value`: it is one of the item's values, and so could be either input or output.
+   * - `program`: it is a program name to be looked up in PATH.
+   * - `mkdir`: it is an argument of `mkdir`.
+   */
   readonly role?: 'read' | 'value' | 'program' | 'mkdir' | undefined;
 }
 
 export interface CommandWords {
   readonly words: readonly PathCandidate[];
+  /** The targets of output redirections and the arguments of `tee`. */
   readonly written: readonly string[];
   /** The `written` paths that the command overwrites rather than appends to. */
   readonly replaced: readonly string[];
+  /** The expanded `--makes` paths. */
   readonly declared: readonly string[];
-  /**
-   * `declared` holds the expanded `--makes` paths. This is the subset that has no placeholder, and
-   * so is shared by all items.
-   */
+  /** The `declared` paths that have no placeholder, and so are shared by all items. */
   readonly common: readonly string[];
 }
 
 export type ItemValues = Omit<CommandValues, 'out' | 'scratch'> & {
+  /** The item's input is a directory. */
   readonly isDirectory?: boolean;
 };
 
+/** `at` is an index into the command's words followed by the files that it reads with `<`. */
 const roleOf = ({ words }: ScriptCommand, at: number): PathCandidate['role'] => {
   if (at >= words.length) return 'read';
   return at > 0 && words[0] === 'mkdir' ? 'mkdir' : undefined;
 };
 
+/** Lists the words of a command that may be paths. `index` is the command's number in `place`. */
 const readBy = (command: ScriptCommand, index: number): PathCandidate[] => {
   const scripts = new Set(scriptsIn(command.words).map((script) => script.index));
   return [...command.words, ...command.reads].flatMap((word, at): PathCandidate[] => {
@@ -85,7 +98,8 @@ const isGuard = ({ words }: ScriptCommand): boolean => GUARDS.has(words[0]);
 
 /**
  * Returns a function that lists an item's candidate paths, each with its position in the command,
- * and the paths that the command writes.
+ * and the paths that the command writes. That function returns null if the command cannot be
+ * expanded, or runs in a persistent Python worker.
  */
 export const wordsFinder = (
   source: CommandSource,

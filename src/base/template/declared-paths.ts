@@ -50,6 +50,9 @@ const normalizeDeclaredPath = (text: string, template: string, here?: string): s
   return tidyPath(isMadeAbsolute ? `.${text.slice(here.length)}` : text);
 };
 
+/**
+ * Returns why `path`, the expansion of `parts`, is invalid for this item, or null if it is valid.
+ */
 const validateDeclaredPath = (
   parts: Argument,
   path: string,
@@ -150,11 +153,13 @@ export const declarationsOf = (options: DeclaringOptions): Declarations | undefi
   };
 };
 
+/** Converts stored `--makes` settings back into the form that `declaredPathsOf` takes. */
 export const sourceOf = ({ shared, ...source }: Declarations): Omit<CommandSource, 'command'> => ({
   ...source,
   shared: shared && Object.fromEntries(shared.map(({ name, path }) => [name, path])),
 });
 
+/** The details of an item that the job stores. */
 export type KnownItem = Pick<CommandValues, 'id' | 'name' | 'origin' | 'parameters' | 'from'>;
 
 /**

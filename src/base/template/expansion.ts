@@ -63,18 +63,24 @@ export interface CommandValues {
    * derived from the original.
    */
   readonly original?: string;
+  /** The SHA-256 of the item's content. */
   readonly id: string;
   /** Null when the command does not get an output directory. */
   readonly out: string | null;
   readonly name?: string | null;
+  /**
+   * The input's identifying path (host/inputs/files/origins.ts), from which `{rel}` may be derived.
+   */
   readonly origin?: string | undefined;
   /** Defaults to `CommandSource.inputPrefixes`. */
   readonly inputPrefixes?: CommandSource['inputPrefixes'];
   /**
-   * Either flag, `adopted` or `stored`, means that `path` is the job's own copy of the input.
-   * Placeholders such as `{/}` are then derived from the item's name instead.
+   * The item was added while the job ran, for example from another item's output, and `path` is the
+   * job's own copy of its content. Placeholders such as `{/}` are then derived from the item's name
+   * instead.
    */
   readonly adopted?: boolean;
+  /** The input was copied into the job's input store. This has the same effect as `adopted`. */
   readonly stored?: boolean;
   /**
    * Set for items that come from an upstream job (`--from`). `path` is then a directory with copies
@@ -134,6 +140,7 @@ const appendedOf = (values: CommandValues): readonly string[] => {
 const isShared = ({ shared }: CommandValues, name: string): boolean =>
   shared !== undefined && Object.hasOwn(shared, name);
 
+/** The `--with` path or column value that has this name. */
 const parameterOf = (values: CommandValues, wanted: string): string | undefined =>
   isShared(values, wanted)
     ? values.shared?.[wanted]
@@ -270,6 +277,11 @@ const safeForm = (placeholder: string): string =>
 export type Expansion =
   { readonly argv: string[]; readonly directory?: string } | { readonly refusal: string };
 
+/**
+ * Whether the placeholder stands for one of the item's values, which may be any text. The others
+ * are known to be paths: `{out}`, `{scratch}`, a `--with` name, `{rel}`, and `{}` and its variants
+ * for an item that has an input path.
+ */
 const isValue = ({ word }: Placeholder, values: CommandValues): boolean =>
   !DIRECTORIES.includes(word) &&
   !isShared(values, PART.exec(word)?.[1] ?? word) &&
@@ -349,6 +361,10 @@ const namesItem = (parts: Argument, { parameters }: CommandValues): boolean =>
     ({ word }) => word === '' || valuesOf(parameters).some(({ name }) => name === word),
   );
 
+/**
+ * Builds the expansion of a command that runs in `directory`. A relative path to the program is
+ * resolved against `here`, where the user typed it.
+ */
 const inDirectory = (
   [program = '', ...rest]: readonly string[],
   directory: string,
@@ -388,6 +404,9 @@ export const commandExpander = (
     for (const parts of parsed) {
       let words = [''];
       for (const part of parts) {
+        // Two kinds of placeholder keep their values as typed, even with --workdir: one that is a
+        // whole script, because it is code, and one in the middle of a path such as `data/{}`,
+        // where an absolute path would make no sense.
         const isScript = typeof part !== 'string' && part.context !== null && parts.length === 1;
         const staysTyped = absolute === typed || isScript || continuesPath(words[0] ?? '');
         const values = staysTyped ? typed : absolute;
@@ -437,7 +456,8 @@ const isInFileName = (parts: Argument, at: number): boolean => {
 /**
  * Returns a function that checks an item's values, which are inserted into shell scripts without
  * quoting. It warns if the shell would interpret a value as code, or would split what looks like a
- * file name at a space. It warns at most once for all items.
+ * file name at a space. It warns at most once for all items. `from` is set if the items come from
+ * an upstream job.
  */
 export const shellSyntaxWarner = (
   source: CommandSource,

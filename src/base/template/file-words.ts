@@ -29,23 +29,26 @@ const CONTENTLESS_PATH = /^\/(?:$|dev\/(?:null|zero|u?random|tty|std(?:in|out|er
  * `cd` in the script.
  */
 const LIKE_PATH = /^(?!.*[\s:*?$\\])(?:.*[^/.]\.[a-z]\w*$|(?!\.\/).*\/)/i;
+/** A dummy for each of an item's values, used to find the words that do not depend on the item. */
 const ANY_VALUE = 'flockstep-value';
+/** Matches the parts of a word that depend on the item or on a shell expansion. */
 const UNKNOWN_TEXT = new RegExp(`${ANY_VALUE}|${EXPANDED}`);
 
 /** A reason, evident from the command line alone, why an attempt need not record a path. */
 export type Exemption =
-  /** The item's input file and the `--with` paths are already compared by content. */
+  /** The item's input file, which is already compared by content. */
   | 'input'
+  /** The path is at or below a `--with` path, which is already compared by content. */
   | 'shared'
-  /**
-   * The path is at or below a `--makes` path, or is the target of a redirection, `tee` or `mkdir`.
-   */
+  /** The path is at or below a `--makes` path. */
   | 'declared'
+  /** The path is the target of a redirection, `tee` or `mkdir`. */
   | 'written'
-  /** A `--makes` path without a placeholder. */
+  /** A `--makes` path without a placeholder, which any item may write. */
   | 'common'
   /** The working directory and its parents hold the job's own results. */
   | 'working-directory'
+  /** A pseudo-file in /proc, /sys or /dev (see KERNEL_PATH). */
   | 'kernel'
   /** The word contains a shell expansion whose value is unknown until the script runs. */
   | 'expanded'
@@ -103,19 +106,22 @@ interface CommandContext {
 
 /** The item-independent parts of the command line, found by expanding it with dummy values. */
 interface Template {
+  /** The recorded names (see `nameOf`) of the paths that are the same for every item. */
   readonly constants: ReadonlySet<string>;
   /** The absolute path of each word that all items share. */
   readonly resolved: ReadonlyMap<string, string>;
+  /** The absolute paths that the command writes, with wildcards for the unknown parts. */
   readonly targets: readonly OutputPattern[];
 }
 
-/** The absolute paths that one item writes. */
+/** The absolute paths that one item writes. `CommandWords` describes the three lists. */
 type Writes = Readonly<Record<'written' | 'declared' | 'common', readonly string[]>>;
 
 /**
  * Returns the name under which a path is recorded. flockstep itself makes paths absolute when they
  * come from the input or when --workdir is used. Those inside the working directory are made
- * relative again, so that the records stay valid if the project moves.
+ * relative again, so that the records stay valid if the project moves. `isOfInput` means that the
+ * word may have been derived from the input's path.
  */
 const nameOf = ({ source, here }: CommandContext, word: string, isOfInput = false): string => {
   const isMadeAbsolute = (isOfInput || source.workdir !== undefined) && word.startsWith(`${here}/`);

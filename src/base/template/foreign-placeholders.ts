@@ -36,8 +36,9 @@ const positionRemedy = (count: number, hasFile: boolean): string => {
 };
 
 /**
- * Returns the warnings. `count` is the number of values per item, or Infinity if that is unknown
- * until the inputs are read.
+ * Returns a warning for each kind of unsupported placeholder in the command. `count` is the number
+ * of values per item, or Infinity if that is unknown until the inputs are read. `hasFile` means
+ * that each item has an input file.
  */
 export const foreignPlaceholders = (
   command: readonly string[],

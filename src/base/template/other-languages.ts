@@ -9,8 +9,9 @@
  * They are applied to the command's arguments, joined by newlines.
  */
 interface Syntax {
-  /** Occurs anywhere before the braces. */
+  /** Matches the program's name, which may occur anywhere before the braces. */
   readonly program?: RegExp;
+  /** `before`, `word` and `after` match the text before, inside and after the braces. */
   readonly before?: RegExp;
   readonly word?: RegExp;
   readonly after?: RegExp;

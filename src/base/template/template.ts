@@ -7,6 +7,7 @@ import { contextsIn } from './shell/contexts.ts';
 import { LIMITS, type ShellContext } from './shell/quoting.ts';
 import { PLACEHOLDER_MARK } from './shell/syntax.ts';
 
+/** A command as the user typed it, with the options that affect its expansion. */
 export interface CommandSource {
   readonly command: readonly string[];
   /** The string given to -I, which replaces `{}`. If it is set, braces are not special. */
@@ -94,7 +95,9 @@ export const parseCommand = (source: CommandSource): Argument[] => {
   });
 };
 
-/** Empty without `--workdir`. */
+/**
+ * Returns the parsed `--workdir` as a list of one argument, or an empty list without that option.
+ */
 export const parseWorkdir = ({ workdir, placeholder }: CommandSource): Argument[] =>
   workdir === undefined ? [] : [split(workdir, placeholder)];
 

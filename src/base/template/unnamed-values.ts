@@ -6,9 +6,11 @@ import { FILE } from '../records/items/values.ts';
 import { commandExpander } from './expansion.ts';
 import { textsWithColumns, type CommandSource } from './template.ts';
 
+/** Describes items that combine `:::` values with other inputs. */
 export interface Multiplied {
-  /** What the values are combined with. */
+  /** What the values are combined with: input files, the results of `--from`, or other values. */
   readonly others: 'files' | 'results' | 'values';
+  /** The names of all the items' columns. */
   readonly columns: readonly string[];
   /** The `columns` that come from `:::`. */
   readonly added: readonly string[];

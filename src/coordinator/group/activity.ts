@@ -16,6 +16,7 @@ export type GroupOperation = AgentRequestOf<
 export interface ProcessUse {
   /** The CPU time that the process has used so far. */
   readonly usedMs: number;
+  /** The process is suspended, for example by SIGSTOP. */
   readonly isStopped: boolean;
 }
 
@@ -40,6 +41,7 @@ interface HeldLocks {
   readonly held: readonly { readonly id: number }[];
 }
 
+/** An operation that the program has been waiting for since the time `sinceMs`. */
 export interface LongWait {
   readonly request: GroupOperation;
   readonly sinceMs: number;
@@ -67,6 +69,7 @@ type Poll = AgentRequestOf<'receive' | 'probe'>;
 const keyOf = ({ view, from, member, tag }: Poll): string => [view, member ?? from, tag].join();
 
 export class ProgramActivity {
+  /** Whether the process was suspended at the last sample. */
   isStopped = false;
   /** Whether the process used significant CPU time between the last two samples. */
   private isComputing = false;
@@ -77,9 +80,11 @@ export class ProgramActivity {
   private readonly open = new Map<GroupOperation, number>();
   /** The messages that the program keeps polling for without success. */
   private readonly polls = new Map<string, LongWait & { readonly lastMs: number }>();
+  /** When the program was last active. `idleMs` counts from here. */
   private activeAtMs: number;
   /** When the program was last active. Unlike `activeAtMs`, this does not count probes. */
   private workedAtMs: number;
+  /** When the program last abandoned a receive. */
   private gaveUpAtMs = Number.NEGATIVE_INFINITY;
   private sampled: { readonly atMs: number; readonly usedMs: number } | null = null;
 
@@ -107,6 +112,7 @@ export class ProgramActivity {
     const blocked = new Set<number>();
     for (const request of this.open.keys()) {
       if (request.type !== 'lock') return false;
+      // `inside` lists the locks that the waiting task already holds.
       for (const id of request.inside ?? []) blocked.add(id);
     }
     return this.locks.held.some(({ id }) => !blocked.has(id));

@@ -14,7 +14,9 @@ export class CallAdmission {
    */
   private readonly lastCalls = new Map<string, Map<string, SlotAddress>>();
 
-  /** Returns false if the call must not run. */
+  /**
+   * Records the call as accepted. Returns false if it must not run, because this member is leaving.
+   */
   admit({ from, mark }: CallContext): boolean {
     if (this.isClosed) return false;
     const address = addressOfMark(mark);

@@ -43,6 +43,7 @@ export const CALLEE_LEFT = {
 export class Callee {
   readonly procedure: Procedure;
   private readonly context: GroupContext;
+  /** Runs the procedures whose effects are stored: those of effect class `journal` or `marked`. */
   private readonly stateful: StatefulProcedures;
   private readonly admission = new CallAdmission();
 

@@ -81,6 +81,7 @@ export class Caller {
   /** Whether the member left cleanly without accepting this unanswered call [P-260]. */
   private cameTooLate(member: string, result: CallResult): boolean {
     const { rosters } = this.context;
+    // `known` identifies the call by its RPC slot and sequence number.
     if (result.kind !== 'unknown' || result.known === null || rosters.has(member)) return false;
     const accepted = rosters.departures.acceptedCallsOf(member);
     return accepted !== null && !wasAccepted(accepted, result.known);

@@ -41,6 +41,7 @@ import { CARRIED_BYTES_MAX } from './value-store.ts';
 type Exchange = AgentRequestOf<'exchange'>;
 type Exchanged = AgentMessageOf<'exchanged'>;
 type Recovered = AgentMessageOf<'recovered'>;
+/** The result of a recovery, with the view in which it completed and its round number. */
 type Meeting = Regrouping & Pick<RoundOutcome, 'view' | 'number'>;
 
 /** This member's position in the sequence of rounds. Root uses it to match up contributions. */
@@ -64,7 +65,7 @@ interface Progress {
  * program's next round fails with reason `view`.
  */
 interface Expectation {
-  /** The view that the program expected in its first operation. It is set once, by that operation. */
+  /** The view that the program expected in its first operation. Only that operation sets it. */
   firstView: number | null;
   /** The latest view that a failure or recovery has reported to the program, or 0. */
   notifiedView: number;
@@ -87,6 +88,10 @@ const RECOVER_ADVICE = 'all members must call recover() before the next collecti
 export const withoutRecoverAdvice = (message: string): string =>
   message.replace(`; ${RECOVER_ADVICE}`, '');
 
+/**
+ * The values that a request contributes, in the form in which the program sent them: one per member
+ * at the root of a `scatter`, and otherwise one.
+ */
 const lineValuesOf = ({ kind, payload, packed, shares = [] }: Exchange): LineValue[] =>
   (kind === 'scatter' && shares.length > 0 ? shares : [{ payload, packed }]).map((share) => ({
     json: share.payload,
@@ -110,6 +115,7 @@ export class Collectives {
   private readonly root: RootRequests;
   private readonly delivery: Delivery;
   private readonly queue = new SerialQueue();
+  /** Notified whenever the program requests an operation. */
   private readonly asked = new Condition();
   private readonly progress: Progress = { last: null, attempt: null, hasMissed: null };
   private readonly expectation: Expectation = { firstView: null, notifiedView: 0, agreed: null };
@@ -141,12 +147,17 @@ export class Collectives {
     return { state: 'known', last: this.progress.last, fault: stage === 'broken' ? fault : null };
   }
 
+  /**
+   * The members as of the last operation that the program completed, or else those of its first
+   * view.
+   */
   get former(): Roster {
     return this.expectation.agreed ?? this.context.rosters.at(this.expectation.firstView ?? 0);
   }
 
   exchange(request: Exchange, wait: OperationWait): Promise<Exchanged> {
     const firstView = this.pinFirstView(request.view);
+    // `toldView` is the latest view that the program had been told about when it made the request.
     const notifiedView = Math.min(request.toldView ?? Infinity, this.expectation.notifiedView);
     const expectedView = notifiedView === 0 ? firstView : notifiedView;
     return this.enqueue(wait, (answer) => this.runRound(request, expectedView, wait, answer));
@@ -216,6 +227,7 @@ export class Collectives {
     const { kind } = request;
     const expected = rosters.at(expectedView);
     const isStale = expected !== rosters.current;
+    // `refused` is set if the program itself found that it cannot contribute, and says why.
     const isGivenUp = request.refused !== undefined || wait.signal.aborted;
     const { stage, fault } = this.state;
     if (stage !== 'ready' || (isStale && !isGivenUp)) {
@@ -248,6 +260,7 @@ export class Collectives {
     this.failWithView(kind, expected, answer);
   }
 
+  /** Validates the request, and builds this member's contribution (its `Part`) to the round. */
   private async buildPart(request: Exchange, roster: Roster): Promise<Part> {
     const { rosters, store } = this.context;
     const { kind, root = null, refused, reducer } = request;
@@ -262,6 +275,7 @@ export class Collectives {
     return { kind, root, values };
   }
 
+  /** Fails the round because the membership is no longer the `expected` one. */
   private failWithView(kind: string, expected: Roster, answer: Deferred<Exchanged>): void {
     const { rosters } = this.context;
     this.progress.attempt = (this.progress.attempt ?? 0) + 1;
@@ -272,8 +286,8 @@ export class Collectives {
   }
 
   /**
-   * Tells root that this member cannot contribute to the round. If every member refuses the same round,
-   * the members still agree on which round is next, and need no recovery.
+   * Tells root that this member cannot contribute to the round. If every member refuses the same
+   * round, the members still agree on which round is next, and need no recovery.
    */
   private async refuseRound(kind: string, expected: Roster, error: unknown): Promise<void> {
     if (!(await this.lingerBeforeReport()))
@@ -285,6 +299,10 @@ export class Collectives {
     else throw error;
   }
 
+  /**
+   * Sends this member's contribution to root, and waits for the reply. Returns null if `signal`
+   * aborts first.
+   */
   private give(part: Part, expected: Roster, signal?: AbortSignal): Promise<GroupReply | null> {
     const { attempt } = this.progress;
     const give = (): RootRequest => ({
@@ -386,6 +404,10 @@ export class Collectives {
     }
   }
 
+  /**
+   * Adopts the membership that a recovery agreed on, and returns it with the changes since the
+   * program's last completed operation. If there was none, the changes are relative to `former`.
+   */
   private regroup(
     members: string[],
     view: number,
@@ -419,6 +441,9 @@ export class Collectives {
     this.state = nextCollectiveState(this.state, event);
   }
 
+  /**
+   * Records an error as this member's fault, and reports it to root unless this member is leaving.
+   */
   private async giveUp(error: unknown): Promise<void> {
     const fault = this.state.fault ?? this.ownFault(error);
     this.apply({ type: 'failed', fault });
@@ -446,6 +471,10 @@ export class Collectives {
     this.apply({ type: 'recovered' });
   }
 
+  /**
+   * Describes where this member is in the sequence of rounds, for a new request to root. Each call
+   * uses up a serial number.
+   */
   private position(roster = this.context.rosters.current): Position {
     const { current, view } = this.context.rosters;
     this.serial += 1;
@@ -458,6 +487,10 @@ export class Collectives {
     };
   }
 
+  /**
+   * Asks root to withdraw this member's pending request, and reports `fault` if there is one. If
+   * the round has already completed, the reply is its outcome.
+   */
   private async withdraw(fault: Fault | null = null): Promise<GroupReply> {
     const reply = await this.root.ask(() => ({
       type: 'withdraw',

@@ -13,7 +13,9 @@ import type { ProgramActivity, ProgramObserver } from './activity.ts';
 /** The services that an agent provides to its group. */
 export interface AgentHooks {
   readonly clock: Clock;
+  /** The procedures that the program serves to other members. */
   readonly served: ServedProcedures;
+  /** What the agent knows about its client, the program (not a file system client). */
   readonly client: ClientTraits;
   readonly isLeaving: () => boolean;
   /** Calls a built-in procedure on this master. */
@@ -28,13 +30,18 @@ export interface GroupContext {
   readonly agent: AgentHooks;
   readonly link: MemberLink;
   readonly clock: Clock;
+  /** The group's member lists, current and past. */
   readonly rosters: Rosters;
   readonly recoveries: Recoveries;
+  /** Transfers values between members, through files if they are large. */
   readonly store: ValueStore;
   readonly activity: ProgramActivity;
 }
 
-/** Defines a procedure that may run more than once for one call, so its callers must tolerate repeats. */
+/**
+ * Defines a procedure that may run more than once for one call, so its callers must tolerate
+ * repeats. `is` validates the arguments, and `why` explains its last rejection.
+ */
 export const defineRepeatableProcedure = <Arguments>(
   name: string,
   { is, why }: Pick<RecordKind<Arguments>, 'is' | 'why'>,

@@ -14,11 +14,14 @@ export type CollectiveAnswer = Omit<AgentMessageOf<'exchanged'>, 'type' | 'id'>;
 export interface CompletedRound {
   /** The sequence number that root assigned to the round's outcome. */
   readonly round: number;
+  /** The members' contributions, indexed by rank. */
   readonly parts: readonly Part[];
+  /** The members that took part. */
   readonly roster: Roster;
   readonly signal: AbortSignal;
   /** Once this has been called, an abort of `signal` no longer fails the round. */
   readonly commit: () => void;
+  /** Sends the answer to the program. */
   readonly answer: (answer: CollectiveAnswer) => void;
 }
 
@@ -82,6 +85,11 @@ export class Delivery {
     }
   }
 
+  /**
+   * Runs on rank 0 for an `allreduce` that is computed once for all members. Has the program reduce
+   * the inputs, and publishes the result. If that fails, publishes null, so that the other members
+   * reduce the inputs themselves.
+   */
   private async askForResult({ round, parts, signal, answer }: CompletedRound): Promise<void> {
     let result: Carried | null = null;
     try {
@@ -126,6 +134,9 @@ export class Delivery {
     void this.context.store.releaseTogether(values, parts.length);
   }
 
+  /**
+   * Converts values to the form in which the program receives them. A missing value becomes null.
+   */
   private prepare(values: readonly (Carried | undefined)[]): Promise<LineValue[]> {
     const { store } = this.context;
     return Promise.all(
@@ -133,6 +144,10 @@ export class Delivery {
     );
   }
 
+  /**
+   * Sends the values to the program, and waits for its receipt, which confirms that it has read
+   * them.
+   */
   private async pass(
     values: LineValue[],
     answer: (answer: CollectiveAnswer) => void,

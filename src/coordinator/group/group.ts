@@ -98,6 +98,7 @@ export class Group implements GroupContext {
     this.stateFile = new StateFile(this, view);
   }
 
+  /** Switches to a new view. */
   enter(view: View): void {
     this.rosters.enter(view);
     this.roundCoordinator.onView();
@@ -109,11 +110,16 @@ export class Group implements GroupContext {
     this.callee.onView();
   }
 
+  /** Called when the program disconnects from the agent. */
   onClientGone(): void {
     this.stateFile.freeze();
     this.callee.onClientGone();
   }
 
+  /**
+   * Records that this member is leaving cleanly. With `drainsCalls`, it first refuses new calls and
+   * lets those in progress commit, and the record lists the calls that it accepted.
+   */
   async announceDeparture(
     departure: 'finished' | 'left',
     { drainsCalls }: { drainsCalls: boolean },
@@ -140,6 +146,10 @@ export class Group implements GroupContext {
     return { type: 'unlocked', id };
   }
 
+  /**
+   * `isInterrupted` means that the run ended abnormally. The member's state file is then kept, as
+   * evidence for `status` and `why`.
+   */
   async close(how: { readonly isInterrupted: boolean }): Promise<void> {
     const { callee, inbox, store, stateFile } = this;
     await Promise.all([

@@ -25,6 +25,7 @@ import type { LazyError, SenderLiveness, MessageSelector } from './senders.ts';
 import { carriedBytes, type Carried } from './value-store.ts';
 
 export const MESSAGE = 'flockstep.message';
+/** Delivers a batch of messages in one call. */
 export const MESSAGES = 'flockstep.messages';
 /** How much the inbox holds for each sender. The files of large values do not count. */
 const SENDER_QUOTA = { messages: 1024, bytes: 8 * 1024 * 1024 };
@@ -33,6 +34,7 @@ const SENDER_QUOTA = { messages: 1024, bytes: 8 * 1024 * 1024 };
  * limit, a send that the program has abandoned would occupy its RPC slot indefinitely.
  */
 const HELD_MS_MAX = 1_000;
+/** How many combinations of sender and tag `unreceived` reports. */
 const UNRECEIVED_SHOWN = 3;
 
 interface StoredMessage {
@@ -51,7 +53,9 @@ interface StoredMessage {
   oldSince: number;
 }
 
+/** Selects the messages that a receive or probe accepts. */
 interface Filter extends MessageSelector {
+  /** Messages sent before the recovery with this number do not match. */
   readonly recovery: number;
 }
 
@@ -59,6 +63,7 @@ interface Filter extends MessageSelector {
 interface SenderState {
   /** The highest sequence number that has arrived. */
   sequence: number;
+  /** `messages` and `bytes` are the amounts of SENDER_QUOTA in use. */
   messages: number;
   bytes: number;
 }
@@ -87,6 +92,7 @@ export class MessageInbox {
   private readonly senderStates = new Map<string, SenderState>();
   private readonly receivers = new Map<Filter, Deferred<StoredMessage>>();
   private readonly roomMade = new Condition();
+  /** The number of the latest recovery for which old messages have been marked. */
   private markedRecovery = 0;
   private isWatchingIdle = false;
 
@@ -258,6 +264,10 @@ export class MessageInbox {
     if (!this.isWatchingIdle) await this.failOnceAllAreIdle();
   }
 
+  /**
+   * Watches the pending receives, and fails those that can no longer be satisfied once every member
+   * is idle. Does nothing if the membership has never changed.
+   */
   private async failOnceAllAreIdle(): Promise<void> {
     const { senders, receivers } = this;
     const { rosters, clock } = this.context;
@@ -275,6 +285,10 @@ export class MessageInbox {
     this.isWatchingIdle = false;
   }
 
+  /**
+   * Accepts a message, waiting up to HELD_MS_MAX for room in its sender's quota. Returns false if
+   * there is still none.
+   */
   private async accept(message: GroupMessage, origin: Origin): Promise<boolean> {
     const { clock } = this.context;
     if (this.tryAccept(message, origin)) return true;
@@ -289,6 +303,7 @@ export class MessageInbox {
     return true;
   }
 
+  /** Like `accept`, but does not wait. A duplicate is acknowledged without being stored again. */
   private tryAccept({ sequence, ...sent }: GroupMessage, { sender, rank, state }: Origin): boolean {
     if (sequence <= state.sequence) return true;
     if (!this.tryPlace({ ...sent, sender, rank, oldSince: Infinity }, state)) return false;

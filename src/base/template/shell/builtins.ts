@@ -27,6 +27,7 @@ export const TAKE_TEXT = names(': . cd chdir echo false hash popd pushd pwd set 
 export const TAKE_NUMBERS = names('break continue exit getopts kill return shift unset wait');
 /** Builtins that run the command that follows their options. */
 export const RUN_COMMAND = names('- builtin command exec nocorrect noglob');
+/** Builtins that declare variables, and accept assignments as arguments. */
 export const DECLARE = names('declare export local readonly typeset');
 
 /** Variables whose assigned values are evaluated as arithmetic. */

@@ -49,6 +49,10 @@ const TESTS_TEXT = /^-[a-hknprsuwxzGLNOS]$/;
 
 const valuesOf = (words: readonly Word[]): string[] => words.map(({ value }) => value);
 
+/**
+ * Marks the use of these words as recognized, so that their placeholders may hold special
+ * characters, subject to `limits`.
+ */
 const accept = (words: readonly Word[], ...limits: ShellRestriction[]): void => {
   for (const site of words.flatMap(sitesOf)) {
     site.isRecognised = true;
@@ -69,14 +73,17 @@ const namesProgram = ({ value }: Word): boolean => {
 
 /** Analysis state shared by a script and the scripts nested in it. */
 interface AnalysisState {
+  /** Tracks how text moves through variables and pipes to the places that evaluate it. */
   readonly flow: Flow;
   /** Numeric variables and namerefs, whose assigned values the shell evaluates. */
   readonly numeric: Set<string>;
+  /** The variables that are used as arrays. */
   readonly arrays: Set<string>;
   /** The arguments of `declare` and similar builtins, each with its variable name. */
   readonly declared: [string, Word][];
-  /** The commands whose name comes from an expansion. */
+  /** The commands whose name comes from an expansion. `rest` holds their arguments. */
   readonly unnamed: { name: Word; rest: readonly Word[] }[];
+  /** A script defines an alias that could change how the shell parses the rest. */
   hasAlias: boolean;
 }
 
@@ -84,6 +91,7 @@ interface AnalysisState {
 class ScriptAnalyzer {
   private readonly shell: string;
   private readonly whole: AnalysisState;
+  /** How many scripts enclose this one. */
   private readonly depth: number;
 
   constructor(shell: string, whole: AnalysisState, depth: number) {
@@ -135,6 +143,9 @@ class ScriptAnalyzer {
     flow.evaluate(target, LIMITS.duplicatedLater);
   }
 
+  /**
+   * Handles words that the shell evaluates as arithmetic, along with the variables that they name.
+   */
   private arithmetic(words: readonly Word[], limit: ShellRestriction = LIMITS.arithmetic): void {
     accept(words, limit);
     for (const word of words)
@@ -162,6 +173,7 @@ class ScriptAnalyzer {
     for (const word of words) this.whole.flow.evaluate(word, LIMITS.subscript);
   }
 
+  /** Handles the words between `[[` and `]]`. */
   private conditional(words: readonly Word[]): void {
     const tests: Word[][] = [[]];
     for (const word of words)
@@ -188,6 +200,10 @@ class ScriptAnalyzer {
     }
   }
 
+  /**
+   * Accepts an assignment or array element, and treats its subscript, if any, as arithmetic. `form`
+   * captures the subscript.
+   */
   private subscripted(word: Word, form: RegExp): void {
     accept([word]);
     const [, subscript] = form.exec(word.text) ?? [];
@@ -202,6 +218,7 @@ class ScriptAnalyzer {
     this.whole.flow.evaluate({ ...wordReading(read), commands }, LIMITS.subscript);
   }
 
+  /** Handles a command's name and arguments, without any leading assignments. */
   private invocation(words: readonly Word[], redirections: readonly Redirection[]): void {
     const [first, ...rest] = words;
     if (first === undefined) return;
@@ -239,6 +256,10 @@ class ScriptAnalyzer {
     if (words[0]?.value === 'eval') this.invocation(words, redirections);
   }
 
+  /**
+   * Handles an external program. Its arguments are plain data, unless it passes them to another
+   * shell, as `sh -c`, `su -c` and `ssh` do.
+   */
   private program(words: readonly Word[], redirections: readonly Redirection[]): void {
     accept(words);
     const values = words.map(({ text, value }) =>
@@ -289,6 +310,7 @@ class ScriptAnalyzer {
     for (const site of words.flatMap((word) => word.enclosedSites)) site.inner = UNKNOWN;
   }
 
+  /** Restricts words that may be run as code, so that no substituted text can start a command. */
   private mayBeCode(words: readonly Word[]): void {
     accept(words, LIMITS.evaluated);
     for (const word of words) this.whole.flow.evaluate(word, LIMITS.evaluatedLater);
@@ -302,6 +324,10 @@ class ScriptAnalyzer {
     else this.scriptFile(last.target);
   }
 
+  /**
+   * Handles the name of a script file. It matters only if it is `<(…)` or a file descriptor,
+   * because this script may then supply the code.
+   */
   private scriptFile(word: Word | undefined): void {
     if (word?.text.startsWith('<(') === true) this.mayBeCode([word]);
     else if (DESCRIPTOR_FILE.test(word?.value ?? '')) this.mayBeCode([wordReading([INPUT])]);
@@ -423,6 +449,7 @@ class ScriptAnalyzer {
     else accept(words);
   }
 
+  /** Handles `read`, `mapfile` and `readarray`, which assign standard input to variables. */
   private read(words: readonly Word[]): void {
     for (const [at, word] of words.entries()) {
       const option = words[at - 1]?.value ?? '';

@@ -22,6 +22,7 @@ export const UNNAMED = '=';
 const keyOf = (variable: string): string =>
   /^[\d*]/.test(variable) ? POSITIONAL_PARAMETERS : variable;
 
+/** Returns a synthetic word that stands for the values of these variables, like `$a$b`. */
 export const wordReading = (variables: string[]): Word => ({ ...newWord(), variables });
 
 /** Returns a synthetic word that stands for the command's output, like `$(command)`. */
@@ -81,6 +82,7 @@ export class Flow {
   private readonly assigned = new Map<string, Word[]>();
   private readonly evaluated: { word: Word; limit: ShellRestriction }[] = [];
 
+  /** Records that `variable` may hold the text of `words`, in addition to its earlier values. */
   assign(variable: string, words: readonly Word[]): void {
     this.assigned.set(keyOf(variable), [...this.wordsIn(variable), ...words]);
   }
@@ -119,6 +121,7 @@ export class Flow {
     return [...sources];
   }
 
+  /** The words whose text any of these variables may hold. */
   private heldBy(variables: readonly string[]): Word[] {
     return variables.flatMap((variable) => [
       ...this.wordsIn(SET_BY_SHELL.test(variable) ? ANYTHING : variable),
@@ -126,6 +129,7 @@ export class Flow {
     ]);
   }
 
+  /** The words whose text flows directly into this word. This is one step of `originsOf`. */
   private sourcesOf({ variables, commands, elements }: Word): Word[] {
     const shown = printing(commands).flatMap((command) => stateShownBy(command, this.functions));
     const held = this.heldBy([...variables, ...shown, ...(readsInput(commands) ? [INPUT] : [])]);

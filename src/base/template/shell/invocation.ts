@@ -32,6 +32,7 @@ const WRAPPERS: ReadonlySet<string> = new Set([
   'unshare',
   'xargs',
 ]);
+/** Matches a shell's long options that take the next word as their value. */
 const TAKES_VALUE = /^--(?:rcfile|init-file|emulate)$/;
 const LOOKS_LIKE_CODE = /[\s;&|<>()$`]/;
 
@@ -52,7 +53,10 @@ const valuesAfter = (cluster: string, shell: string): number =>
   // ksh and zsh treat any characters after `o` in the cluster as its value.
   /[zk]sh$/.test(shell) ? Number(/^[^o]*o$/.test(cluster)) : cluster.split(/o/i).length - 1;
 
-/** The position of a shell's first operand, and whether one of its options is -c. */
+/**
+ * The position of the first operand of the shell at index `start`, and whether it has the option
+ * -c.
+ */
 const operandAfter = (
   words: readonly string[],
   start: number,
@@ -128,6 +132,7 @@ export const scriptFilesIn = (words: readonly string[]): number[] => {
 export const startsShell = (words: readonly string[]): boolean =>
   programIn(words, SHELL) >= 0 || scriptsIn(words).length > 0;
 
+/** Matches programs, other than those in SHELL, whose -c option takes shell code. */
 const TAKES_CODE = /^(?:su|runuser|sg|flock|script|t?csh|fish)$/;
 
 /**

@@ -18,6 +18,7 @@ export interface ShellContext {
    * inside `${…}`. With 'none', no quotes are added, and only `limits` protect the script.
    */
   readonly quoting: Unquoted | 'single' | 'double' | 'operand' | 'pattern' | 'comment' | 'none';
+  /** The restrictions that the substituted text must satisfy, however it is quoted. */
   readonly limits: readonly ShellRestriction[];
   /**
    * The placeholder directly follows `$name`, so its text must not become part of the variable
@@ -36,10 +37,13 @@ export interface ShellContext {
  * character.
  */
 const QUOTED_IF = {
+  /** An ordinary unquoted word. Empty text would make the word disappear. */
   bare: /^$/,
   /** Directly before < or >, digits would name a file descriptor. */
   descriptor: /^\d*$/,
+  /** Inside a brace expansion, where `,` and `..` are operators. */
   braces: /^$|,|\.\./,
+  /** In the regular expression after `=~`. */
   regex: /^$|[.+]/,
 } as const;
 
@@ -78,6 +82,7 @@ const withoutDuplication: ShellRestriction['remedy'] = () => 'write >FILE 2>&1 i
 const numberFromProgram: ShellRestriction['remedy'] = (placeholder) =>
   `pass it to a program instead: expr ${placeholder} + 1, or $(wc -c <${placeholder})`;
 
+/** The fixed restrictions, each named after the construct to which it applies. */
 export const LIMITS = {
   aliased: refusing('in a script with an alias', SPECIAL, () => 'define a function instead'),
   arithmetic: refusing('in arithmetic', SPECIAL, numberFromProgram),
@@ -141,7 +146,8 @@ export const duplicationLimit = (pieces: readonly string[]): ShellRestriction =>
  * - turns a line into the delimiter
  * - makes a line start with the delimiter and contain `)`, which ends the document in bash inside
  *   $(…)
- * - puts a non-ASCII byte after a prefix of the delimiter, because dash drops that byte
+ * - puts a non-ASCII byte after a prefix of the delimiter, because dash drops that byte (checked
+ *   only if the shell `mayBeDash`)
  */
 export const hereDocumentLimit = (
   delimiter: string,

@@ -16,10 +16,12 @@ const DELIMITER = /(?:'[^'\n]*'|"[^"\\\n]*"|\\.|[^\s;&|<>()'"\\])+/y;
  * script as ambiguous.
  */
 const SPLIT_TOKEN = /\$\w*\\\n[\w({['"]|\$\\\n|[<>]\\\n[<>&(|]|\(\\\n\(/;
+/** Matches the NAME in `coproc NAME { …; }`, which is a name only before a compound command. */
 const COMPOUND_AFTER_NAME = /\w+[ \t]+(?=[{(]\s|(?:if|while|until|for|case|\[\[)\s)/y;
 
 interface HereDocument {
   readonly delimiter: string;
+  /** The delimiter was quoted, so the shell expands nothing in the body. */
   readonly isQuoted: boolean;
   readonly stripsTabs: boolean;
   readonly body: Word;
@@ -81,6 +83,7 @@ export class Scanner extends WordScanner {
     for (const site of sites) site.isRecognised = true;
   }
 
+  /** Skips blanks, comments and newlines, and scans the here-documents that follow a newline. */
   private skipLines(): void {
     for (this.skipBlanks(); this.take('\n'); this.skipBlanks())
       for (const each of this.pending.splice(0)) this.hereDocument(each);
@@ -130,6 +133,7 @@ export class Scanner extends WordScanner {
     return true;
   }
 
+  /** Scans the elements of an array assignment, `name=(…)`, after the opening parenthesis. */
   private elements({ elements }: Word): void {
     for (this.skipLines(); this.isAtWord; this.skipLines()) elements.push(this.word());
     this.expect(')');
@@ -137,6 +141,7 @@ export class Scanner extends WordScanner {
     if (this.isAtWord) this.ambiguous();
   }
 
+  /** Scans the rest of a `[[ … ]]` command. */
   private conditional(): void {
     const words: Word[] = [];
     for (this.skipLines(); this.at < this.end; this.skipLines()) {
@@ -166,6 +171,7 @@ export class Scanner extends WordScanner {
     return word;
   }
 
+  /** Scans the rest of a `case` command. */
   private branches(): void {
     this.skipBlanks();
     const words = [this.word()];
@@ -187,6 +193,7 @@ export class Scanner extends WordScanner {
     this.commands.push(newCommand('case', words));
   }
 
+  /** Scans a redirection and adds it to the command. Returns false if none starts here. */
   private redirection({ redirections }: Command): boolean {
     const text = this.ahead(REDIRECTION);
     if (text === undefined) return false;

@@ -34,7 +34,7 @@ export const exportedFunction = (name: string, environment: Environment): string
 
 export interface ScriptCommand {
   readonly words: readonly string[];
-  /** The targets of its redirections. */
+  /** The targets of its input and output redirections, respectively. */
   readonly reads: readonly string[];
   readonly writes: readonly string[];
   /** The `writes` that overwrite the file rather than append to it. */
@@ -72,6 +72,10 @@ const valueOf = ({ text, value }: Word, variable: (name: string) => string | und
 /** `--ref=FILE` and `ref=FILE`. */
 export const ASSIGNMENT = /^([\w.-]+=)(.+)$/s;
 
+/**
+ * Prefixes a relative path, or the value in `option=path`, with `directory`. Options and absolute
+ * paths are unchanged.
+ */
 const below = (directory: string, word: string): string => {
   if (directory === '.') return word;
   const [, option = '', path = word] = ASSIGNMENT.exec(word) ?? [];
@@ -79,6 +83,10 @@ const below = (directory: string, word: string): string => {
   return `${option}${isAbsolute(directory) ? '' : './'}${join(directory, path)}`;
 };
 
+/**
+ * Rewrites the paths of a command that runs in `directory`, so that they are relative to the
+ * initial working directory.
+ */
 export const inDirectory = (
   directory: string,
   { words, reads, writes, replaces = [] }: ScriptCommand,
@@ -94,7 +102,8 @@ export const inDirectory = (
 
 /**
  * Yields the commands of each script, including those in the exported functions that it calls.
- * `callers` lists the functions being expanded, to prevent infinite recursion.
+ * `start` is the directory in which the scripts start. `callers` lists the functions being
+ * expanded, to prevent infinite recursion.
  */
 export function* scriptCommands(
   words: readonly string[],

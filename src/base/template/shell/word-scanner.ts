@@ -45,14 +45,17 @@ export abstract class WordScanner {
   /** The occurrences of placeholders, keyed by offset in the script. */
   readonly sites = new Map<number, Site>();
   readonly commands: Command[] = [];
+  /** False if a quote or bracket is unmatched, or an expected token is missing. */
   isBalanced = true;
   /** The offset of the first construct that different shells parse differently. */
   ambiguousFrom = Infinity;
   protected readonly script: string;
   protected readonly shell: string;
+  /** The offset of the next character to scan. */
   protected at = 0;
   /** The end of the script, or of the backquotes or here-document that are being scanned. */
   protected end: number;
+  /** The word that is being built. */
   protected current = newWord();
   /** The restrictions that enclosing backquotes and here-documents impose on substituted text. */
   private enclosing: readonly ShellRestriction[] = [];
@@ -74,6 +77,7 @@ export abstract class WordScanner {
     return this.at < this.end ? this.script.charAt(this.at) : '';
   }
 
+  /** Consumes `text` if it comes next, and returns whether it did. */
   protected take(text: string): boolean {
     const isNext = this.at + text.length <= this.end && this.script.startsWith(text, this.at);
     if (isNext) this.at += text.length;
@@ -91,6 +95,7 @@ export abstract class WordScanner {
     if (!this.take(text)) this.isBalanced = false;
   }
 
+  /** Records that different shells parse the script differently from here on. */
   protected ambiguous(): void {
     this.ambiguousFrom = Math.min(this.ambiguousFrom, this.at);
   }
@@ -232,7 +237,8 @@ export abstract class WordScanner {
 
   /**
    * Scans a backslash escape, a `$` expansion or a backquoted command. Returns false if none starts
-   * here.
+   * here. `isQuoted` is true inside double quotes or a here-document, where a backslash escapes
+   * only the characters that `escapes` matches.
    */
   protected expansion(
     limits: readonly ShellRestriction[],
@@ -253,6 +259,7 @@ export abstract class WordScanner {
     return true;
   }
 
+  /** Scans what follows a `$` that opens no bracket, such as the name in `$name`. */
   private variable(limits: readonly ShellRestriction[]): void {
     const name = this.ahead(VARIABLE);
     this.current.value += EXPANDED;
@@ -288,6 +295,7 @@ export abstract class WordScanner {
     this.expect('`');
   }
 
+  /** Scans an arithmetic expression whose opening brackets have been consumed. */
   protected arithmetic(opener: '(' | '[', closer: string): void {
     const expression = this.collect(() => {
       for (let depth = closer.length; depth > 0;) {
@@ -302,6 +310,7 @@ export abstract class WordScanner {
     this.commands.push(newCommand('arithmetic', [expression]));
   }
 
+  /** Scans the rest of a `${…}`. `outer` holds the restrictions of the surrounding text. */
   private parameter(outer: readonly ShellRestriction[], isQuoted: boolean): void {
     const limits = [...outer, LIMITS.parameter];
     const start = this.at;
