@@ -15,7 +15,7 @@ export interface AgentHooks {
   readonly clock: Clock;
   /** The procedures that the program serves to other members. */
   readonly served: ServedProcedures;
-  /** What the agent knows about its client, the program (not a file system client). */
+  /** The forms of a value that the agent's client, the program, can read. */
   readonly client: ClientTraits;
   readonly isLeaving: () => boolean;
   /** Calls a built-in procedure on this master. */
