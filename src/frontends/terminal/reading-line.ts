@@ -15,6 +15,7 @@ const GROWING =
   /\/(?:ledger\/\d+\/|derived\/|logs\/[0-9a-f]{32}\.|(?:results|failures)\/[0-9a-f]{2})[^.]*(?:\.\w+)?$/;
 /** Below these sizes, no progress is shown, even if a busy host reads the job slowly. */
 const LARGE = { bytes: 8 * 1024 * 1024, files: 1000, items: 1000 };
+/** The line first appears after this delay, so that a quick command never shows it. */
 const DELAY_MS = 1000;
 const REDRAW_MS = 200;
 /** Erase the line after this long without updates, because the command is no longer reading. */
@@ -33,6 +34,7 @@ export class ReadingLine implements ReadingListener {
   #dueMs: number;
   #bytes = 0;
   #files = 0;
+  /** Describes the current pass over the items. While it is empty, the bytes read are shown. */
   #pass = '';
   /** The timer that erases the line. Set only while the line is visible. */
   #idle: NodeJS.Timeout | undefined;

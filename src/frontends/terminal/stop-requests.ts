@@ -39,13 +39,19 @@ const CONT_TO_TERM_MS = 5_000;
 const ignore = (): void => {};
 
 export interface StopRequests {
+  /** Aborted by the first request: start no more commands. */
   readonly drain: AbortSignal;
+  /** Aborted by the second request: terminate the running commands. */
   readonly now: AbortSignal;
   /** Stops listening for stop requests. USR1, USR2 and XCPU remain ignored afterwards. */
   dispose(): void;
 }
 
-/** Calls `onSignal` for each stop signal. Returns a function that removes the handlers. */
+/**
+ * Calls `onSignal` once for each stop request, so one signal may cause two calls, or none (see
+ * above). `hasGrace` is true if --shutdown-grace is set. Returns a function that removes the
+ * handlers.
+ */
 export const onStopSignals = (
   onSignal: (signal: StopSignal) => void,
   hasGrace = false,
@@ -75,6 +81,7 @@ export const onStopSignals = (
     if (signal === 'SIGUSR1' && !ENCLOSING_JOBS.some((system) => system.warnsByUsr1?.(process.env)))
       return;
     if (!isFirst && WARNINGS.has(signal)) return;
+    // ALRM counts as both requests: this call is the first, and the one below is the second.
     if (isFirst && signal === 'SIGALRM') onSignal(signal);
     const isFirstTerm = isFirst && signal === 'SIGTERM';
     isFirst = false;
@@ -101,6 +108,10 @@ const systemAtTimeLimit = (why: string): string | undefined =>
     ? 'Flux'
     : ENCLOSING_JOBS.find((system) => system.isTimeUp?.(process.env))?.name;
 
+/**
+ * Starts listening for stop requests. Unless `parent` is null, the exit of the parent process with
+ * that pid also drains the master. `hasGrace` is true if --shutdown-grace is set.
+ */
 export const listenForStopRequests = (parent: number | null, hasGrace = false): StopRequests => {
   const drain = new AbortController();
   const now = new AbortController();

@@ -60,6 +60,10 @@ const received = new Set<StopSignal>();
 /** The stop signals that arrived while `listen` was active. */
 export const receivedSignals = (): ReadonlySet<StopSignal> => received;
 
+/**
+ * Calls `onSignal` for each stop signal, except HUP under nohup. Returns a function that removes
+ * the handlers.
+ */
 export const listen = (onSignal: (signal: StopSignal) => void): (() => void) => {
   const signals = SIGNALS.filter((signal) => signal !== 'SIGHUP' || !isHangupIgnored);
   const handler = (signal: StopSignal): void => {

@@ -52,6 +52,7 @@ mapUncaughtErrors();
 
 export interface DoctorTask {
   readonly directory: string;
+  /** The same directory on a second mount (--peer-dir), or null to skip the probes that need it. */
   readonly peer: string | null;
   /** The timeout of each lock call. */
   readonly timeoutMs: number;
@@ -66,6 +67,7 @@ const send = (line: DoctorMessage): void => {
 
 const bounded = ({ code, detail }: Diagnosis): Diagnosis => ({ code, detail: boundedText(detail) });
 
+/** Runs a probe, and converts any error that it throws into a failed measurement. */
 const measure = async (name: string, run: Probe<void>['run']): Promise<ProbeMeasurement> => {
   try {
     return await run();
@@ -86,7 +88,10 @@ const report = (reading: ProbeReport, diagnoses: readonly Diagnosis[] = []): voi
   send({ kind: 'reading', reading, diagnoses: diagnoses.map(bounded) });
 };
 
-/** Returns true if the probe passed. */
+/**
+ * Runs one probe and reports it to the parent. Returns true if it passed. After a stop request,
+ * returns false without running it.
+ */
 const probe = async (name: string, run: Probe<void>['run']): Promise<boolean> => {
   if (isStopped) return false;
   send({ kind: 'begin', probe: name });
@@ -137,6 +142,10 @@ const checkDirectory = (directory: string): ProbeMeasurement => {
   };
 };
 
+/**
+ * Creates `own`, the probes' private directory, and the subdirectories that `ProbeContext`
+ * describes.
+ */
 const makeProbeDirectories = (own: string, mount: MountFacts): ProbeMeasurement => {
   try {
     for (const path of [own, `${own}/left`, `${own}/right`, `${own}/publication`])
@@ -145,6 +154,7 @@ const makeProbeDirectories = (own: string, mount: MountFacts): ProbeMeasurement 
     const errno = errnoOf(error) ?? '';
     const isRefused = errno === 'EACCES' || errno === 'EPERM';
     if (!isRefused) throw error;
+    // An NFS server usually treats the root user as an unprivileged one ("root squashing").
     const isSquashed = process.geteuid?.() === 0 && mount.type.startsWith('nfs');
     throw new ProbeFailure(isSquashed ? 'root-squashed' : 'directory-closed', messageOf(error));
   }

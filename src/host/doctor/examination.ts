@@ -10,7 +10,14 @@ import type { Doctor } from '../../base/records/generated/doctor.ts';
 /** The outcome of one probe. Probe names are stable, so that programs can match on them. */
 export type ProbeReport = Readonly<Doctor['probes'][number]>;
 
-/** A message from the child. `creating` names the directory that it is about to create. */
+/**
+ * A message from the child:
+ * - `creating`: it is about to create its private directory at `path`.
+ * - `mount`: the mount of the directory, or of the same directory given by --peer-dir.
+ * - `begin`: a probe has started.
+ * - `reading`: a probe has finished or was skipped.
+ * - `error`, `end`: the last message, after an unexpected error or a normal run respectively.
+ */
 export type DoctorMessage =
   | { readonly kind: 'creating'; readonly path: string }
   | { readonly kind: 'mount'; readonly which: 'mount' | 'peerMount'; readonly mount: MountFacts }
@@ -25,13 +32,17 @@ export type DoctorMessage =
 
 /** The return value of a probe. */
 export interface ProbeMeasurement {
+  /** A short description of what was measured, shown next to the name of the probe. */
   readonly figure: string;
   readonly diagnoses?: readonly Diagnosis[];
   /** True if the probe failed without throwing. */
   readonly failed?: boolean;
 }
 
-/** Thrown by a failed probe, with the diagnosis that explains the failure. */
+/**
+ * Thrown by a failed probe, with the diagnosis that explains the failure. `figure` becomes the
+ * error's message, and is shown in place of `ProbeMeasurement.figure`.
+ */
 export class ProbeFailure extends Error {
   readonly diagnosis: Diagnosis;
   constructor(code: DiagnosisCode, detail: string, figure = detail) {
@@ -48,7 +59,8 @@ export const createDiagnosis = (code: DiagnosisCode, detail: string): Diagnosis 
 const POLL_MS = 1;
 
 /**
- * Polls `condition`. Returns the milliseconds until it held, or null if the deadline passed first.
+ * Polls `condition`. Returns the milliseconds until it held, or null if it did not hold within
+ * `deadlineMs`.
  */
 export const until = async (
   condition: () => boolean,

@@ -19,6 +19,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 
 export interface DirectoryExamination {
   readonly mount: MountFacts | null;
+  /** The second mount (--peer-dir), or null if none was examined. */
   readonly peerMount: MountFacts | null;
   readonly readings: readonly ProbeReport[];
   readonly diagnoses: readonly Diagnosis[];
@@ -46,6 +47,7 @@ class Session {
   readonly diagnoses: Diagnosis[] = [];
   mount: MountFacts | null = null;
   peerMount: MountFacts | null = null;
+  /** The child's private directory, which is left behind if the child does not clean up. */
   createdPath: string | null = null;
   /** The probe in progress. */
   current: { readonly probe: string; readonly beganMs: number } | null = null;

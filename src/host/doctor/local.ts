@@ -39,6 +39,10 @@ import { sizeText } from '../../base/strings/words.ts';
 import { withFileSync } from '../fs/descriptors.ts';
 import { isError } from '../../base/errors/is-error.ts';
 
+/**
+ * Extends the context of the probes that masters run. Its `left` and `right` are two scratch
+ * directories inside `own`.
+ */
 export interface LocalContext extends ProbeContext {
   readonly isFuse: boolean;
   /** The probes' private directory, inside the one under examination. */
@@ -78,6 +82,9 @@ export const diagnosisOf = (operation: string, error: unknown): Diagnosis => {
   return createDiagnosis(code ?? 'operation-refused', `${operation}: ${named}`);
 };
 
+/**
+ * Turns one of the checks that masters run (`PROBE_STEPS`) into a probe that reports its duration.
+ */
 const operation = (name: LocalOperation, needs: readonly string[] = []): Probe => ({
   name,
   needs,
@@ -154,6 +161,7 @@ const createOnce = ({ left }: LocalContext): ProbeMeasurement => {
   return { figure };
 };
 
+/** Checks that a rename can replace a file that is open. A refusal is only diagnosed. */
 const renameOverOpen = ({ left }: LocalContext): ProbeMeasurement => {
   const [source, target] = [`${left}/over-new`, `${left}/over-old`];
   writeFileSync(source, 'new');
@@ -191,6 +199,7 @@ const inodes = ({ left, right }: LocalContext): ProbeMeasurement => {
 
 const MODE = 0o640;
 
+/** Checks that a new file has the expected owner and mode. */
 const ownership = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/owned`;
   writeFileSync(path, '', { mode: MODE });
@@ -223,7 +232,10 @@ const ownership = ({ left }: LocalContext): ProbeMeasurement => {
 
 const SKEW_REPORTED_MS = 2_000;
 
-/** For information only: no decision depends on file times. */
+/**
+ * Compares the file system's timestamps with this host's clock. The result is for information only,
+ * because no decision depends on file times.
+ */
 const clock = ({ left }: LocalContext): ProbeMeasurement => {
   const before = Date.now();
   writeFileSync(`${left}/clock`, `${before}`);
@@ -241,6 +253,7 @@ const clock = ({ left }: LocalContext): ProbeMeasurement => {
 const NAMES_LISTED = 32;
 const LISTING_DEADLINE_MS = 2_000;
 
+/** Measures how soon a directory listing reflects the creation and removal of files. */
 const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
   const names = Array.from({ length: NAMES_LISTED }, (_, index) => `listed-${index}`);
   readdirSync(right);
@@ -260,6 +273,10 @@ const listing = async ({ right }: LocalContext): Promise<ProbeMeasurement> => {
   return { figure };
 };
 
+/**
+ * Measures how soon a write to a register (a master's state file) can be read back, when the file
+ * is overwritten (`kept`) and when each write creates a new file (`fresh`).
+ */
 const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const { kept, fresh } = await measureWriteModes(left, left);
   const figure = `overwritten file: ${formatRoundTrips(kept)}, new file: ${formatRoundTrips(fresh)}`;
@@ -270,6 +287,7 @@ const registers = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
 
 const WATCH_DEADLINE_MS = 250;
 
+/** Checks that a write triggers a change notification (`fs.watch`). */
 const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   const path = `${left}/watched`;
   writeFileSync(path, '0');
@@ -296,6 +314,7 @@ const watching = async ({ left }: LocalContext): Promise<ProbeMeasurement> => {
   }
 };
 
+/** Measures the resolution of timestamps, and checks that hard links are counted correctly. */
 const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
   const linkCount = measureLinkCount(lockFile);
   const stepNs = measureMtimeResolution(lockFile);
@@ -323,6 +342,7 @@ const times = ({ lockFile }: LocalContext): ProbeMeasurement => {
 
 const REREADS = 21;
 
+/** Times repeated reads of a small file, which the `file_fsync` probe has created. */
 const rereading = ({ left }: LocalContext): ProbeMeasurement => {
   const path = `${left}/current`;
   const samples = Array.from({ length: REREADS }, () => {

@@ -33,6 +33,7 @@ import { withFileSync } from '../fs/descriptors.ts';
 import { decodeProofFailure } from '../../base/records/proof-failure.ts';
 import { DIAGNOSIS_OF_FAILURE } from '../../base/mounts/mount-diagnoses.ts';
 
+/** Chooses the diagnosis for the error message of a failed lock call. */
 export const lockFailureCode = (text: string): DiagnosisCode =>
   DIAGNOSIS_OF_FAILURE[decodeProofFailure(text).kind] ?? 'lock-failed';
 
@@ -71,6 +72,10 @@ export const withFlockHeld = <T>(path: string, act: () => Promise<T>): Promise<T
     return act();
   });
 
+/**
+ * Throws a ProbeFailure unless the witness answered `wanted`. The diagnosis is `otherwise` if it
+ * gave the opposite answer, and depends on the error if its lock call failed.
+ */
 const expectAnswer = (
   answer: WitnessAnswer,
   wanted: 'acquired' | 'contended',
@@ -82,6 +87,7 @@ const expectAnswer = (
   throw new ProbeFailure(otherwise, `lock attempt by another process: ${text}`);
 };
 
+/** Checks that the witness can take a free lock, but not one that this process holds. */
 const exclusion = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const { lockFile, witness, timeoutMs } = context;
   writeFileSync(lockFile, '', { flag: 'wx' });
@@ -140,6 +146,11 @@ const lockTwice = ({
     return { first, again, isStillHeld };
   });
 
+/**
+ * Checks that a read-write descriptor can be locked, and keeps the lock when it is locked again,
+ * which is how a holder verifies its lock. Also reports whether a read-only descriptor can be
+ * locked.
+ */
 const descriptors = async (context: LocalContext): Promise<ProbeMeasurement> => {
   const write = await lockTwice(context);
   const read = await withLockFile(context.lockFile, constants.O_RDONLY, lockOutcomeText);

@@ -24,6 +24,7 @@ export interface PeerContext extends LocalContext {
   readonly peer: string;
 }
 
+/** How long to wait for a new file to appear on the second mount. */
 export const VISIBLE_MS_MAX = 5_000;
 
 /** Wraps a check as a probe. The check returns the text to display, or throws on failure. */
@@ -39,8 +40,8 @@ const withoutDiagnosis =
   };
 
 /**
- * Holds an fcntl lock while another process tries to take it. `held` and `tried` are paths to the
- * same file.
+ * Throws unless an fcntl lock excludes another process until it is released. `held` and `tried` are
+ * paths to the same file: one process locks `held`, and the other tries to lock `tried`.
  */
 const checkFcntl = async (
   { held, tried, timeoutMs }: { held: string; tried: string; timeoutMs: number },
@@ -78,6 +79,7 @@ const fcntlLock = async ({ lockFile, timeoutMs, isFuse }: LocalContext): Promise
 
 export const FCNTL_PROBE: Probe = { name: 'fcntl_lock', run: withoutDiagnosis(fcntlLock) };
 
+/** Checks that an fcntl lock taken through either mount excludes the other mount. */
 export const peerFcntl = withoutDiagnosis(async ({ own, peer, timeoutMs }: PeerContext) => {
   const name = 'peer-fcntl.lock';
   touch(`${own}/${name}`);
@@ -106,6 +108,7 @@ const checkOneWinner = (first: string, second: string, name: string): void => {
   throw new Error('exclusive creation of the same file succeeded on both mounts');
 };
 
+/** Checks that a name can be created only once across both mounts, as `--lock names` requires. */
 export const peerCreateOnce = withoutDiagnosis(({ own, peer }: PeerContext) => {
   checkOneWinner(own, peer, 'once-here');
   checkOneWinner(peer, own, 'once-there');

@@ -5,6 +5,9 @@
  * Every wait has a deadline. The probes prove nothing about other hosts. Two mounts may also share
  * one file system client, which can be detected only by comparing their superblocks (device
  * numbers).
+ *
+ * Each probe gets two paths to the probes' private directory: `own` on the first mount, and `peer`
+ * on the second.
  */
 import {
   existsSync,
@@ -47,6 +50,7 @@ const sameDirectory = async ({ own, peer }: PeerContext): Promise<ProbeMeasureme
   throw new ProbeFailure('peer-other-directory', detail);
 };
 
+/** Reports whether both mounts share one client, in which case they cannot test the server. */
 const clients = ({ own, peer }: PeerContext): ProbeMeasurement => {
   const [here, there] = [own, peer].map((path) => deviceText(statSync(path, { bigint: true }).dev));
   const isOne = here === there;
@@ -56,7 +60,11 @@ const clients = ({ own, peer }: PeerContext): ProbeMeasurement => {
   return { figure, diagnoses: isOne ? [createDiagnosis('peer-same-client', figure)] : [] };
 };
 
-/** Holds the lock through one mount while a process tries it through the other. */
+/**
+ * Locks `holder` through one mount while `other`, a separate process, tries the same file through
+ * the other mount. Throws unless that process is excluded until the release. Returns how long it
+ * then took to get the lock, as text. `label` names the direction in messages.
+ */
 const crossLock = async (
   label: string,
   holder: string,
@@ -140,6 +148,7 @@ const dataUnderLock = async ({ own, peer }: PeerContext): Promise<ProbeMeasureme
 const LATE_MS = 250;
 
 const probeWriteModes = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
+  // `kept` is the result of overwriting one file, and `fresh` of creating a new file each time.
   const { kept, fresh } = await measureWriteModes(own, peer);
   const figure = `overwritten file: ${formatRoundTrips(kept)}; new file: ${formatRoundTrips(fresh)}`;
   if (kept.isBlind && fresh.isBlind) throw new ProbeFailure('peer-blind', figure);
@@ -163,6 +172,7 @@ const delayText = (ms: number | null): string =>
  * rename.
  */
 const names = async ({ own, peer }: PeerContext): Promise<ProbeMeasurement> => {
+  // Look the name up before it exists, so that the second mount caches the failure.
   const early = existsSync(`${peer}/early`);
   touch(`${own}/early`);
   const byNameMs = await until(() => early || existsSync(`${peer}/early`), ROUND_DEADLINE_MS);

@@ -77,6 +77,11 @@ const QUICK_BYTES = 64 * 1024;
 const CHUNK_BYTES = 256 * 1024;
 const quickBuffer = Buffer.allocUnsafeSlow(QUICK_BYTES);
 
+/**
+ * Opens a file for reading. With `follow`, it first refreshes the NFS name cache for the path (see
+ * name-cache.ts). A symbolic link makes the first open fail with ELOOP, which shows that the path
+ * to its target must be refreshed too.
+ */
 const openFile = async (path: string | Buffer, options: ContentOptions): Promise<OpenFile> => {
   const follows = options.follow === true;
   if (follows) await renewDirectoryAsync(directoryOf(path));
@@ -175,6 +180,7 @@ export const fileStatus = (
 
 type Sink = (bytes: Uint8Array) => Promise<void>;
 
+/** Reads an open file to its end and hashes it. Passes each chunk to `sink`, if there is one. */
 const readThrough = async (
   { calls, descriptor }: OpenFile,
   { maxBytes, follow, signal, onRead, onStatus }: ContentOptions,
@@ -242,6 +248,7 @@ export const copyFileDurable = async (
   }
 };
 
+/** Wraps a failure to write the copy, to distinguish it from a failure to read the source. */
 class SinkError extends Error {}
 
 const copyFrom = async (

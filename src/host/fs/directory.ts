@@ -93,9 +93,12 @@ const KNOWN_DIRECTORIES_MAX = 4096;
 
 export class RealDirectory implements SharedDirectory {
   readonly root: string;
+  /** Measures the file system, to decide how registers are synced and polled. */
   readonly medium: Medium = new Medium(() => this.keepsOwnTime());
   readonly #syncRegisters: boolean | undefined;
+  /** Combines concurrent appends to the same file into one write. */
   readonly #appender = new Batcher<Uint8Array>(appendChunks);
+  /** Combines concurrent requests to sync the same directory. */
   readonly #directorySync = new Batcher(fsyncDirectory);
   readonly #durableDirectories = new BoundedMap<true>(KNOWN_DIRECTORIES_MAX);
   /**
@@ -133,6 +136,10 @@ export class RealDirectory implements SharedDirectory {
     );
   }
 
+  /**
+   * Reads a register, and records the duration in `medium`. `known` is the result of an earlier
+   * read, and may be returned again if the content is unchanged.
+   */
   private readRegister(
     { path, hostPath }: Readonly<Record<'path' | 'hostPath', string>>,
     maxBytes: number,
@@ -228,6 +235,7 @@ export class RealDirectory implements SharedDirectory {
     };
   }
 
+  /** Creates a register that is written as a series of new files instead of being overwritten. */
   createTrail(path: SharedPath): TrailWriter {
     return createFrameFiles(this.hostPath(path), this.#syncMode);
   }
@@ -329,10 +337,15 @@ export class RealDirectory implements SharedDirectory {
     return this.#making.run(() => this.#makeDurable([path], { keepsEmpty: true }), path);
   }
 
+  /** Creates directories that only hold files, and so need not survive a crash while empty. */
   makeContainers(paths: readonly SharedPath[]): Promise<void> {
     return this.#makeDurable(paths, { keepsEmpty: false });
   }
 
+  /**
+   * Durably creates directories and their missing parents. With `keepsEmpty`, they survive a crash
+   * even while they are empty, at the cost of more syncs.
+   */
   async #makeDurable(
     paths: readonly SharedPath[],
     options: { keepsEmpty: boolean },
@@ -352,11 +365,13 @@ export class RealDirectory implements SharedDirectory {
     return examineFile(this.hostPath(path), maxBytes);
   }
 
+  /** Whether this host's clock sets the file times, as it does on a local file system. */
   keepsOwnTime(): boolean {
     this.#ownTime ??= isLocalFileSystem(this.root);
     return this.#ownTime;
   }
 
+  /** Whether one clock sets all file times, whichever host writes. */
   hasOneClock(): boolean {
     // An NFS server sets the file times. On most other shared file systems, each writer's clock does.
     return (this.#oneClock ??= this.keepsOwnTime() || isOnNfs(this.root));

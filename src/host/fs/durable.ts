@@ -160,6 +160,10 @@ export const createOwnFileWith = (calls: FileCalls, path: string, flags: number)
     (error: unknown) => reopenOwnFile(path, flags, error),
   );
 
+/**
+ * Recovers from `error`, a failed exclusive creation, by opening the empty file that a lost reply
+ * left behind (see `createOwnFile`). Throws if that is not what happened.
+ */
 const reopenOwnFile = (path: string, flags: number, error: unknown): number => {
   if (errnoOf(error) !== 'EEXIST') throw openError('create', path, error);
   let descriptor: number;
@@ -175,6 +179,7 @@ const reopenOwnFile = (path: string, flags: number, error: unknown): number => {
 };
 
 export interface NewFileOptions {
+  /** If true, the file's data is synced. Its directory entry is not. */
   readonly durable: boolean;
   /** No other process uses this name, so a lost reply can be recognised (see `createOwnFile`). */
   readonly isOwn?: boolean;
@@ -234,6 +239,9 @@ const lstatOrNull = (path: string | Buffer): Promise<BigIntStats | null> =>
     .lstat(path)
     .catch(asStoreError('stat', String(path)));
 
+/**
+ * Interprets the lstat result of `path`: false if absent, true if a directory. Otherwise throws.
+ */
 const isDirectory = (path: string, status: BigIntStats | null): boolean => {
   if (status === null) return false;
   if (status.isDirectory()) return true;
@@ -390,8 +398,9 @@ export const renameOver = async (
 const TAKEN: ReadonlySet<string> = new Set(['EEXIST', 'ENOTEMPTY', 'ENOTDIR']);
 
 /**
- * Durably renames a directory without replacing any data. If the target appears after the check,
- * rename(2) replaces it only if it is an empty directory.
+ * Durably renames a directory without replacing any data. Returns 'absent' if the source does not
+ * exist, and 'taken' if the target does. A target that appears just before the rename is safe too,
+ * because rename(2) replaces it only if it is an empty directory.
  */
 export const retireDirectory = async (
   source: string,

@@ -80,8 +80,9 @@ export const freshStatus = (path: string | Buffer): BigIntStats | null => {
 };
 
 /**
- * Like `cachedStatus`, but blocks the event loop only for a file on a local disk, as do the other
- * `…Async` functions here. Use these in code that runs for every item.
+ * Like `cachedStatus`, but never blocks the event loop on a file server: only a file on a local
+ * disk gets a blocking call. The same holds for the other `…Async` functions here, so use them in
+ * code that runs for every item.
  */
 export const cachedStatusAsync = (path: string | Buffer): Promise<BigIntStats | null> =>
   statAsync(path).catch(onFailure(null));
@@ -164,8 +165,8 @@ export const changeBetween = (
 };
 
 /**
- * The live rule for a caller that cannot compare the content. A 'touched' file counts as changed, unless
- * a new hard link or a chmod explains its new time. Null stands for an absent file.
+ * The live rule for a caller that cannot compare the content. A 'touched' file counts as changed,
+ * unless a new hard link or a chmod explains its new ctime. Null stands for an absent file.
  */
 export const isUnchanged = (before: BigIntStats | null, now: BigIntStats | null): boolean => {
   if (before === null || now === null) return before === now;
@@ -229,6 +230,9 @@ export const fileTimesOf = ({ mtimeNs, ctimeNs }: BigIntStats): FileTimes => ({
   changedMs: Number(ctimeNs) / 1e6,
 });
 
-/** A key that does not change when the file is renamed. */
+/**
+ * A key that changes when the file is written, but not when it is renamed. It omits the ctime,
+ * which a rename updates.
+ */
 export const keyAcrossRenames = ({ ino, size, mtimeNs }: BigIntStats): string =>
   `${ino} ${size} ${mtimeNs}`;

@@ -20,6 +20,7 @@ type Path = string | Buffer;
 
 const INPUT_THREADS = Math.max(1, Math.floor(poolThreads / 2));
 
+/** Runs a task as soon as fewer than `INPUT_THREADS` others are running. */
 const withThread = limitTo(INPUT_THREADS);
 
 export const pooledInputCalls: FileCalls = {

@@ -19,8 +19,8 @@ export const JOB_LINKS = { output: '.flockstep-dir', coordination: '.flockstep-o
 const WITHIN_OUTPUT = '.flockstep';
 
 /**
- * Given one of a job's two directories, returns the other. Returns null if `directory` has no link
- * file.
+ * Given one of a job's two directories, returns the other. `side` says which of the two `directory`
+ * is. Returns null if it has no link file.
  */
 export const linkedFrom = (directory: string, side: keyof typeof JOB_LINKS): string | null => {
   const text = textOrEmpty(join(directory, JOB_LINKS[side])).trimEnd();
@@ -43,7 +43,10 @@ export const writeHint = (path: string, text: string): void => {
   }
 };
 
-/** Both paths must be absolute, and both directories must exist. */
+/**
+ * Writes the link files between a coordination directory and an output directory. Both paths must
+ * be absolute, and both directories must exist.
+ */
 export const linkJobDirectories = (dir: string, output: string): void => {
   if (dir === join(output, WITHIN_OUTPUT)) {
     // Remove any link left by a previous job that used this output directory with a different

@@ -1,7 +1,8 @@
 /**
  * Stores the journal of remote calls in one directory, which may be local or shared (implements
  * `JournalFiles` from base/ports/journal.ts). A journal consists of append-only segment files. Each
- * belongs to a journal generation (`life`), which has a single writer.
+ * belongs to a life: a numbered period in which the journal has a single writer. A life is also
+ * called a journal generation, and is unrelated to the generations of the lock proof.
  *
  * Synced data survives a crash of this host, provided that the file system honours fsync. Symbolic
  * links are not followed.
@@ -47,6 +48,7 @@ const TEMPORARY_NAME = /^\.[0-9a-f]{32}$/;
 
 const listOf = (path: string): string[] => listNamesSync(path) ?? [];
 
+/** Whether `path` names the file that `descriptor` has open. */
 const isOpenAt = (descriptor: number, path: string): boolean =>
   unlessFailing(() =>
     isSameFile(fstatSync(descriptor, { bigint: true }), lstatSync(path, { bigint: true })),
@@ -166,8 +168,8 @@ class FileSegment implements SegmentHandle {
   }
 
   /**
-   * Gives the segment its final name. The name includes the journal generation, which has only one
-   * writer, so the rename cannot replace another file.
+   * Gives the segment its final name. The name includes its life, which has only one writer,
+   * so the rename cannot replace another file.
    */
   async name({ life, index }: SegmentName): Promise<void> {
     const target = `${this.#directory}/${life}.${index}.ndjson`;
@@ -220,6 +222,7 @@ export class DirectoryJournalFiles implements JournalFiles {
     return segmentsIn(listOf(this.path));
   }
 
+  /** Claims the life with this number by creating its file. Returns false if it already exists. */
   async createLife(life: number, bytes: Uint8Array): Promise<boolean> {
     const target = `${this.#livesPath}/${life}.json`;
     // The temporary name begins with a dot, so that `prepare` removes it after a crash.
@@ -252,6 +255,9 @@ export class DirectoryJournalFiles implements JournalFiles {
     await unlinkIfPresent(this.#pathOf(segment));
   }
 
+  /**
+   * Saves damaged data from a life for inspection, retaining the last `DAMAGED_FILES_KEPT` files.
+   */
   async setAside(life: number, bytes: Uint8Array): Promise<void> {
     await makeDirectoriesDurable(this.#damagedPath);
     const old = listOf(this.#damagedPath).toSorted((a, b) => parseInt(a) - parseInt(b));

@@ -8,7 +8,10 @@ import { handledElsewhere, ignoreFailure } from '../../base/errors/expected-fail
 
 const PART_BYTES = 4 * 1024 * 1024;
 
-/** Yields a file in chunks, reading the next chunk while the caller processes the current one. */
+/**
+ * Yields a file in chunks, reading the next chunk while the caller processes the current one. The
+ * buffers are reused, so a chunk is valid only until the next one is requested.
+ */
 async function* readParts(path: string): AsyncGenerator<Uint8Array> {
   const file = await open(path, 'r');
   try {

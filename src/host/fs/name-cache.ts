@@ -38,8 +38,9 @@ const renewed = new BoundedMap<true>(DIRECTORIES_REMEMBERED);
 const renewing = new Map<string, Promise<void>>();
 
 /**
- * Call this whenever a run starts or a job is opened for reading, because one process may do so
- * several times.
+ * Forgets which directories were refreshed, so that each is refreshed again on its next use. Call
+ * this whenever a run starts or a job is opened for reading, because one process may do so several
+ * times.
  */
 export const forgetRenewedNames = (): void => renewed.clear();
 

@@ -185,6 +185,10 @@ const isOurName = (name: string): boolean =>
   // NFS and FUSE clients give these names to files that are removed while open.
   /^\.(nfs[0-9a-f]+|fuse_hidden[0-9a-f]+)$/.test(name);
 
+/**
+ * Returns 'ours' if the marker at `path` is the one that this version writes. Throws E_RECORD if it
+ * is damaged or belongs to another version.
+ */
 const readMarker = (path: string): 'ours' | 'absent' => {
   const bytes = readRegularFile(path, MARKER_BYTES_MAX);
   if (bytes === null) return 'absent';
@@ -231,6 +235,7 @@ const markDirectory = async (path: string): Promise<void> => {
     bytes: Buffer.from(MARKER_TEXT),
     maxBytes: MARKER_BYTES_MAX,
   });
+  // Another master created the marker first. Reading it throws if it is not compatible.
   if (outcome.outcome === 'exists') readMarker(marker);
 };
 

@@ -142,7 +142,10 @@ const namesIn = async (path: FilePath): Promise<Set<string> | { readonly errno: 
   }
 };
 
-/** Syncs a file that another process wrote. With `hashes`, also hashes it if one read returns all of it. */
+/**
+ * Syncs a file that another process wrote. If `hashes` is true and the file is small, also hashes
+ * it. The digest is omitted if a single read does not return the whole file.
+ */
 const syncAndRead = (calls: FileCalls, path: FilePath, hashes: boolean): Promise<SyncedFile> =>
   withOpened(calls, path, READ_FLAGS, async (descriptor) => {
     const status = await calls.fstat(descriptor);
@@ -213,6 +216,7 @@ export class RealOutputFiles implements OutputFiles {
     return path === '' ? this.#root : `${this.#root}/${path}`;
   }
 
+  /** Like `hostPath`, but also accepts a path as bytes, for names that are not UTF-8. */
   #exactPath(path: FilePath): FilePath {
     return typeof path === 'string' ? this.hostPath(path) : pathBelow(this.#root, path);
   }
@@ -233,6 +237,10 @@ export class RealOutputFiles implements OutputFiles {
     return this.#calls.access(this.hostPath(path)).then(() => true, onFailure(false));
   }
 
+  /**
+   * Checks whether an empty file still exists, without trusting the cache. It may update the times
+   * of the file.
+   */
   async stillExists(path: string): Promise<boolean> {
     try {
       // Test for existence by setting the file's times, which bypasses the client's cache and fails
@@ -320,6 +328,10 @@ export class RealOutputFiles implements OutputFiles {
     return status === null ? null : versionKey(status);
   }
 
+  /**
+   * Hashes a file. While it seems absent or unreadable, retries for up to `timeoutMs`, because the
+   * client may have cached a failed lookup.
+   */
   async hash(
     path: FilePath,
     maxBytes: number,
@@ -356,6 +368,10 @@ export class RealOutputFiles implements OutputFiles {
     }
   }
 
+  /**
+   * Advances the mtime of the stored file `path` to that of `source`, a new file with the same
+   * content (see `RECENT_US`). `stored` holds the current attributes of `path`.
+   */
   async renewTime(path: string, stored: Attributes, source: FilePath): Promise<void> {
     if (stored.modifiedUs > Date.now() * 1000 - RECENT_US) return;
     const status = await statusOf(this.#exactPath(source));
@@ -457,8 +473,9 @@ export class RealOutputFiles implements OutputFiles {
   }
 
   async syncDirectory(path: FilePath): Promise<void> {
-    // An NFS server makes each change of a directory durable before it replies. The client's fsync does
-    // nothing (`nfs_fsync_dir` in fs/nfs/dir.c), but opening the directory would cost a request.
+    // An NFS server makes each change of a directory durable before it replies, so skip the sync.
+    // The client's fsync does nothing (`nfs_fsync_dir` in fs/nfs/dir.c), but opening the directory
+    // would cost a request.
     if ((this.#isOnNfs ??= isOnNfs(this.#root))) return;
     await withSyncSlot(() => fsyncDirectory(this.#exactPath(path))).catch(ignoreGone);
   }

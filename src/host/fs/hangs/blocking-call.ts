@@ -25,6 +25,11 @@ export interface FileCallTarget {
 
 const NUMBERS = new Map(CALL_NAMES.map((name, index) => [name, index]));
 const NO_CALL = -1;
+/**
+ * The indexes of the 32-bit fields in the header of the shared memory. The path follows the header.
+ * `NAME` holds an index into `CALL_NAMES`, or `NO_CALL`. `IS_HELD` is set by `hold`, and `SLOW_MS`
+ * by `markSlow`.
+ */
 const [BEGUN, NAME, IS_WATCHED, PATH_LENGTH, IS_HELD, SLOW_MS] = [0, 1, 2, 3, 4, 5];
 const HEADER_BYTES = 24;
 const PATH_BYTES_MAX = 4096;
@@ -71,6 +76,10 @@ export class BlockingCall {
     return Atomics.exchange(this.header, SLOW_MS, 0);
   }
 
+  /**
+   * Records how long the current call has been waiting. The watchdog thread calls this, so that the
+   * main thread can report an outage once the call returns.
+   */
   markSlow(waitedMs: number): void {
     Atomics.store(this.header, SLOW_MS, waitedMs);
   }

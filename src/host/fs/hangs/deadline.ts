@@ -6,6 +6,7 @@ import { printable } from '../../../base/strings/words.ts';
  * is.
  */
 export const DEADLINE_MS_MIN = 20_000;
+/** The amount by which the default deadline exceeds the member TTL. */
 export const MARGIN_MS = 2_000;
 
 /**

@@ -20,6 +20,7 @@ export class OutageTracker implements OutagePort {
   private readonly waiting = new Set<object>();
   /** The current outage, until its end is announced. */
   private current: { readonly beganAtMs: number; readonly call: SlowCall } | null = null;
+  /** When the last slow call returned or was abandoned. */
   private endedAtMs = Number.NEGATIVE_INFINITY;
   private earlierMs = 0;
   private confirmation: NodeJS.Timeout | undefined;
@@ -81,6 +82,7 @@ export class OutageTracker implements OutagePort {
 
   /** Reports a call that blocked the event loop, and has just returned. */
   reportBlocked(call: SlowCall): void {
+    // No watcher tracks such a call, so the call object serves as its own watcher.
     this.report(call, call);
     this.report(call, null);
   }

@@ -88,8 +88,9 @@ export class CallTimer {
   private ioWaitMs = 0;
 
   /**
-   * Records the current load. Peak values are used, because the amounts shrink as the call makes
-   * progress.
+   * Records the current load. `elapsedMs` is the time since the previous tick, and `runningBytes`
+   * is the data that all slow calls transfer together. Peak values are used, because the amounts
+   * shrink as the call makes progress.
    */
   noteLoad(elapsedMs: number, runningBytes: number, host: HostLoad): void {
     this.runningBytesMax = Math.max(this.runningBytesMax, runningBytes);
@@ -97,6 +98,7 @@ export class CallTimer {
     if (host.waitsForIo) this.ioWaitMs += elapsedMs;
   }
 
+  /** Whether the call has outlasted `deadlineMs`, extended for the I/O load as described above. */
   exceeds(deadlineMs: number): boolean {
     const forOthersMs = Math.min(this.ioWaitMs, this.unwrittenBytesMax / BYTES_PER_MS_MIN);
     return this.waitedMs >= deadlineMs + this.runningBytesMax / BYTES_PER_MS_MIN + forOthersMs;
@@ -125,6 +127,7 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
   const waits = new WeakMap<PooledCall, CallTimer>();
   let tickedAtMs = performance.now();
   const tick = (): void => {
+    // Cap the interval, so that time in which this process was suspended hardly counts.
     const elapsedMs = Math.min(performance.now() - tickedAtMs, 2 * HANG_TICK_MS);
     tickedAtMs = performance.now();
     // The pool runs calls in order, so any beyond the number of threads are still queued.
@@ -145,6 +148,7 @@ export const watchPool = (deadlineMs: () => number, { onHang, onSlow }: PoolList
       if (wait.exceeds(deadlineMs()))
         return onHang(hangText(call.name, call.target.path, wait.waitedMs));
       if (wait.bytes !== null) continue;
+      // Mark the measurement as started, so that later ticks do not repeat it.
       wait.bytes = 0;
       bytesOf(call).then((bytes) => (wait.bytes = bytes), ignoreFailure);
     }

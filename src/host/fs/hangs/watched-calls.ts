@@ -56,6 +56,7 @@ const isWatched = (path: string, name?: CallName): boolean => {
   return false;
 };
 
+/** Determines the file to which a path or descriptor argument refers, and whether it is watched. */
 const targetOf = (file: unknown, name?: CallName): FileCallTarget => {
   if (typeof file === 'number') return openFiles.get(file) ?? UNKNOWN;
   const text = String(file);
@@ -70,7 +71,8 @@ const targetOf = (file: unknown, name?: CallName): FileCallTarget => {
 
 /**
  * Chooses the path to which a call is attributed. For a copy this is the source, which may be a
- * slow input. For a link it is the new name.
+ * slow input. For a link it is the new name, and for a rename the source, unless that is not
+ * watched. For a close, it also forgets the descriptor.
  */
 const targetOfCall = (name: CallName, [first, second]: readonly unknown[]): FileCallTarget => {
   const target = targetOf(name === 'symlink' || name === 'link' ? second : first, name);
@@ -92,6 +94,7 @@ const replace = (owner: object, key: string, name: CallName, wrap: Wrap): void =
     calls[key] = Object.defineProperties(wrap(name, call), Object.getOwnPropertyDescriptors(call));
 };
 
+/** Runs a blocking call, and reports an outage afterwards if it was slow. */
 const timed = <T>(name: CallName, path: string, call: () => T): T => {
   const beganMs = performance.now();
   try {
@@ -102,6 +105,7 @@ const timed = <T>(name: CallName, path: string, call: () => T): T => {
   }
 };
 
+/** Runs a blocking call, recording it in `blockingCall` for the watchdog thread. */
 const blocking = (name: CallName, target: FileCallTarget, call: () => unknown): unknown => {
   blockingCall.begin(name, target);
   try {
@@ -114,6 +118,7 @@ const blocking = (name: CallName, target: FileCallTarget, call: () => unknown): 
   }
 };
 
+/** Runs an asynchronous call, listing it in `pooledCallsInProgress` until it settles. */
 const pooled = async (record: PooledCall, call: () => unknown): Promise<unknown> => {
   pooledCallsInProgress.add(record);
   try {

@@ -73,8 +73,8 @@ const CONTENDED: ReadonlySet<string> = new Set(['EAGAIN', 'EWOULDBLOCK', 'EACCES
 const INTERRUPTED_RETRIES_MAX = 64;
 
 /**
- * The addon reports contention by throwing, and a stack trace would cost ten times as much as the
- * call.
+ * Runs `call` with stack traces disabled. The addon reports contention by throwing, and a stack
+ * trace would cost ten times as much as the lock call.
  */
 const withoutStacks = <T>(call: () => T): T => {
   const limit = Error.stackTraceLimit;

@@ -179,6 +179,7 @@ export class LockHelper {
     return this.#inFlight.length > 0 && performance.now() - this.#sinceMs >= STALLED_MS;
   }
 
+  /** The number of calls that are queued or in flight. */
   get load(): number {
     return this.#queue.length + this.#inFlight.length;
   }
@@ -201,7 +202,11 @@ export class LockHelper {
     return free;
   }
 
-  /** Kills the process and fails all calls that need it. Does not wait for its exit. */
+  /**
+   * Kills the process without waiting for its exit, and fails all calls that need it. `reason`
+   * completes the sentence "the lock process …" in their errors. If `hung` is given, the call in
+   * progress fails with that error instead.
+   */
   giveUp(reason: string, hung?: FlockstepError): void {
     if (this.#endReason !== null) return;
     this.#endReason = this.#isReady ? reason : withTaskLimit(reason);
@@ -310,6 +315,9 @@ export class LockHelper {
     outages.report(this, { call, path: `${this.#options.root}/${path}`, waitedMs });
   }
 
+  /**
+   * Abandons the process because its startup or its current call has taken longer than `boundMs`.
+   */
   #expire(boundMs: number): void {
     const [call] = this.#inFlight;
     if (call === undefined) {

@@ -21,6 +21,15 @@ import { isProgrammingError } from '../../../base/errors/expected-failures.ts';
  */
 export type Handle = number;
 
+/**
+ * A request to the lock process. The calls mirror the interfaces in base/ports:
+ * - `open`, `anchor`: open a lock file, or a directory of them, by path.
+ * - `openLock`: opens the lock file `name` in an anchor.
+ * - `prepareLock`: creates the lock file `name` in an anchor if needed, and writes `record` to it
+ *   if it is empty.
+ * - `flock`: tries to take the lock. Despite its name, it serves every kind of lock.
+ * - `read`, `close`: read a lock file's content, or close a handle.
+ */
 export type LockProcessRequest =
   | {
       readonly call: 'open';
@@ -50,6 +59,7 @@ export interface LockValues {
   readonly open: OpenedHandle;
   readonly anchor: OpenedHandle;
   readonly openLock: OpenedHandle;
+  /** 'wrote' if the file was empty. Otherwise, how its content compares with the record. */
   readonly prepareLock: 'wrote' | 'same' | 'different';
   readonly flock: LockOutcome;
   /** Base64. */

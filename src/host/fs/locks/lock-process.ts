@@ -43,6 +43,7 @@ const SERVING_MAX = 4;
  * they cannot accumulate on a hung mount.
  */
 const PROCESSES_MAX = 8;
+/** How often a call may be reassigned because its process exited, before the call fails. */
 const MOVES_MAX = 4;
 
 interface Answered<V> {
@@ -50,6 +51,10 @@ interface Answered<V> {
   readonly helper: LockHelper;
 }
 
+/**
+ * Passes a request to `submit`, and resolves to the answer and the process that gave it. `target`
+ * and `what` describe the call in outage reports and error messages.
+ */
 const ask = <R extends LockProcessRequest>(
   submit: (call: LockProcessCall) => void,
   request: R,
@@ -69,6 +74,7 @@ const askToOpen = (
 ): Promise<Answered<OpenedHandle>> =>
   ask(submit, request, { call: 'open', path }, `opening ${path}`);
 
+/** A lock file or directory that is open in a helper process. All its calls go to that process. */
 class Remote {
   readonly identity: FileIdentity;
   protected readonly name: string;
@@ -129,6 +135,7 @@ class RemoteLock extends Remote implements LockDescriptor {
   }
 }
 
+/** An anchor: an open directory of lock files (see locks.ts). */
 class RemoteAnchor extends Remote implements DirectoryAnchor {
   async openLock(name: string): Promise<LockDescriptor> {
     const { handle } = this;
@@ -148,7 +155,9 @@ class RemoteAnchor extends Remote implements DirectoryAnchor {
 export class LockProcess implements LockPort {
   readonly kinds = LOCK_KINDS;
   readonly #options: LockProcessOptions;
+  /** The processes in use, including those that are starting or stalled. */
   #serving: LockHelper[] = [];
+  /** The number of processes that have not exited, including killed ones. */
   #processes = 0;
   #isClosed = false;
 

@@ -59,6 +59,10 @@ export const createLockWitness = (
 /** On FUSE, a close may take effect some time after it has returned, so contention is retried. */
 const RELEASE_POLL_MS = 5;
 
+/**
+ * Asks the witness repeatedly while it finds the lock contended, for up to `releaseTimeoutMs`.
+ * Returns its last answer. `timeoutMs` limits each attempt.
+ */
 export const askUntilFree = async (
   witness: LockWitness,
   timeoutMs: number,

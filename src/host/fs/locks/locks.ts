@@ -33,6 +33,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 const LOCK_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
 const ANCHOR_FLAGS = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
+/** Bounds the size of a lock file's content (its record), which `prepareLock` writes. */
 const RECORD_BYTES_MAX = 4096;
 
 /** Reused by every read; its content never leaves this module. */
@@ -190,6 +191,7 @@ const takeOrThrow = async (lock: LockDescriptor, name: string): Promise<void> =>
     });
 };
 
+/** Durably writes `record` to an empty file. If the file has content, compares it with `record`. */
 const writeIfEmpty = async (
   file: LockFile,
   record: Uint8Array,
@@ -201,7 +203,7 @@ const writeIfEmpty = async (
   return 'wrote';
 };
 
-/** `root` is the coordination directory on this host. */
+/** Opens lock files and anchors under `root`, the coordination directory on this host. */
 export class FileLocks implements LockPort {
   readonly kinds = LOCK_KINDS;
   readonly #root: string;

@@ -34,6 +34,10 @@ const QUICK_MS = 0.05;
  * have been preempted, and would then reflect the host's load rather than the file system's speed.
  */
 const SAMPLES = 16;
+/**
+ * On a slow file system, the shortest polling interval is this fraction of the time of a read, but
+ * no more than `POLL_MIN_MS_MAX`.
+ */
 const POLL_TO_READ_RATIO = 0.5;
 const POLL_MIN_MS_MAX = 5;
 /**
@@ -46,8 +50,10 @@ const DIRECT_READERS_MAX = 4;
 export class Medium {
   readonly #samples: number[] = [];
   #next = 0;
+  /** How many members are on this client (`here`) and on others (`elsewhere`). Null until known. */
   #reach: Reach | null = null;
   #hasWatcherEvent = false;
+  /** True once any read has been fast. */
   #wasQuick = false;
   readonly #isLocal: () => boolean;
 

@@ -13,7 +13,10 @@ import { withFileSync } from '../descriptors.ts';
 export interface MountFacts {
   readonly type: string;
   readonly source: string;
-  /** Per-mount and superblock options, each once, joined by a comma and escaped as the kernel lists them. */
+  /**
+   * The per-mount and superblock options without duplicates, joined by commas and escaped as the
+   * kernel lists them.
+   */
   readonly options: string;
   readonly mountPoint: string;
 }
@@ -117,8 +120,8 @@ export const isOnLocalMount = (realPath: string): boolean => {
 const LINKS_MAX = 40;
 
 /**
- * Whether a path, which need not exist, passes only through local file systems. It follows links, and
- * makes no call on any other file system.
+ * Whether a path, which need not exist, passes only through local file systems. It follows symbolic
+ * links, but makes no call on a file system that is not local, where it could block.
  */
 export const staysOnLocalMounts = (path: string, links = 0): boolean => {
   const names = resolve(path).split('/');

@@ -53,7 +53,7 @@ export interface ProbeOptions {
   readonly locks: LockProcess;
   /** The timeout for each answer of the helper. Clamped to between 1 ms and 60 s. */
   readonly timeoutMs?: number | undefined;
-  /** The timeout for each answer of the helper if `timeoutMs` is not set. It is not clamped. */
+  /** The value of --outage-timeout. If `timeoutMs` is not set, this is used instead, unclamped. */
   readonly outageTimeoutMs?: number | null;
   /** The lock type. Default: flock. With `names`, the two lock probes are skipped. */
   readonly kind?: LockKind;
@@ -82,8 +82,9 @@ const REMEDIES: Readonly<Record<LocalOperation, string>> = {
 };
 
 /**
- * The private directories and helpers of one probe run. `left` and `right` are inside the state
- * directory, and `publication` is inside the output directory.
+ * The private directories and helpers of one probe run. `left` and `right` are scratch directories
+ * inside the state directory; there are two so that files can be moved and linked between them.
+ * `publication` is a scratch directory inside the output directory.
  */
 export interface ProbeContext {
   readonly left: string;
@@ -108,6 +109,7 @@ const remedyOf = (stage: ProbeStage, kind: FailureKind): string | null => {
   return (REMEDIES as Readonly<Record<string, string>>)[stage] ?? null;
 };
 
+/** Wraps the error of a stage in one that names the stage, the cause and, if known, the remedy. */
 const failure = (stage: ProbeStage, error: unknown): FlockstepError => {
   ignoreFailure(error);
   const { kind } = decodeProofFailure(messageOf(error));
@@ -181,8 +183,8 @@ const expectContended = async ({ witness, timeoutMs }: ProbeContext): Promise<vo
 };
 
 /**
- * The witness tries the free lock first, so that a hanging flock blocks the witness and not the
- * master. Then we hold the lock, and the witness must find it contended.
+ * Checks that a lock held here excludes the witness. The witness tries the free lock first, so that
+ * a hanging flock blocks the witness and not the master.
  */
 const checkExclusion = async (context: ProbeContext): Promise<void> => {
   const { lockFile, witness, timeoutMs, kind = 'flock' } = context;
@@ -205,14 +207,14 @@ const checkExclusion = async (context: ProbeContext): Promise<void> => {
   }
 };
 
-/** `checkExclusion` has closed its descriptor, so the lock must be free. */
+/** Checks that the witness can take the lock, now that `checkExclusion` has released it. */
 const checkRelease = async (context: ProbeContext): Promise<void> => {
   const answer = await askUntilFree(context.witness, context.timeoutMs, context.releaseTimeoutMs);
   if (answer !== 'acquired')
     throw new Error(`another process cannot take a lock that was released: ${answerText(answer)}`);
 };
 
-/** Each step uses the files that the earlier steps left. */
+/** The probes, by name. Their order matters, because some use files that earlier ones left. */
 export const PROBE_STEPS: Readonly<
   Record<LocalOperation, (context: ProbeContext) => Promise<void>>
 > = {
@@ -275,9 +277,9 @@ export const probeCapabilities = async (options: ProbeOptions): Promise<void> =>
 };
 
 /**
- * Runs the probes for a master. Returns null if all pass, and otherwise a one-line failure to send to
- * the peers. A full file system throws instead, because it does not make the mount unsuitable and
- * has its own exit status.
+ * Runs the probes for a master. Returns null if all pass, and otherwise a one-line failure to send
+ * to the peers. A full file system throws instead, because it does not make the mount unsuitable
+ * and has its own exit status.
  */
 export const runLocalProbes = async (options: ProbeOptions): Promise<string | null> => {
   try {
