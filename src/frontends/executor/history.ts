@@ -18,7 +18,7 @@ import { HOST_FAILED, type ExecutorOutcome } from './outcomes.ts';
 
 export interface CallChoice {
   readonly item: string;
-  /** The finished item whose outcome is reused. If absent, the item must run. */
+  /** The finished item whose outcome is reused. If absent, `item` must run. */
   readonly kept?: EndedItem;
   /** The reused outcome, or null if its record is not yet visible on this host. */
   readonly outcome?: ExecutorOutcome | null;
@@ -33,9 +33,11 @@ export interface StoredCalls {
   readonly has: (item: string) => boolean;
   /** Looks up a done item by its key. */
   readonly done: (item: string) => EndedItem;
+  /** Returns an item's stored outcome, or null if its record is not yet visible on this host. */
   readonly read: (ended: EndedItem, call: ExecutorCall) => ExecutorOutcome | null;
 }
 
+/** Whether an outcome is unreadable or lost, or might differ if the call ran again. */
 const isStale = (outcome: ExecutorOutcome | null): boolean =>
   outcome === null || outcome.loss !== undefined || outcome.doubt !== undefined;
 
@@ -45,6 +47,7 @@ export class CallHistory {
   private readonly stored: StoredCalls;
   /** The keys of the finished items, by call identity. */
   private readonly ended = new Map<string, string[]>();
+  /** The items in `ended` that failed, by key. */
   private readonly failures = new Map<string, EndedItem>();
 
   constructor(values: FlagValues, stored: StoredCalls) {
@@ -95,6 +98,7 @@ export class CallHistory {
     return this.retriesFailed ? undefined : failure;
   }
 
+  /** Chooses the item for a call: a finished one to reuse, or one to run. */
   choose(call: ExecutorCall): CallChoice {
     const { identity, version } = call;
     const { own, latest } = this.endedOf(call);
@@ -118,6 +122,10 @@ export class CallHistory {
     return updates && isStale(outcome) ? again : { item: kept.item, kept, outcome, isOlder };
   }
 
+  /**
+   * Chooses between retrying a failed item and reporting its stored failure. A cancellation or a
+   * host failure is always retried, because neither says anything about the function.
+   */
   private afterFailure(failed: EndedItem, call: ExecutorCall): CallChoice {
     const { item, token, state } = failed;
     const runsAnyway =

@@ -29,15 +29,22 @@ export class LocalMaster implements Runner {
   workers = Infinity;
   private readonly line: ExecutorConfiguration;
   private readonly isSilent: boolean;
+  /** Resolved when the master starts. */
   private readonly started = deferred();
+  /** Resolved on the master's first progress event, which shows that it has opened the job. */
   private readonly opened = deferred();
+  /**
+   * Resolved when the master starts reading the ledger, or there is no point in waiting for it to.
+   */
   private readonly reading = deferred();
   private ledger: Promise<readonly ShardState[]> = Promise.resolve([]);
   private readonly leaving = new AbortController();
   private readonly killing = new AbortController();
   private epoch = '';
+  /** True while the program may submit more calls, which keeps an idle master running (hold.ts). */
   private isHeld = true;
   private ended: Promise<unknown> = Promise.resolve();
+  /** Makes the master apply the stored requests up to this position in the job's request log. */
   private applyUntil = (_position: number): Promise<void> => Promise.resolve();
   private nudge = (): void => {};
 
@@ -62,6 +69,7 @@ export class LocalMaster implements Runner {
     await Promise.race([this.started.promise, this.ended]);
   }
 
+  /** Wraps `run`, which runs the master, so that this object can observe, hold and stop it. */
   private around(run: MasterRunner, onNews: () => void): MasterRunner {
     return (options, ports, given) => {
       this.workers = options.workers;

@@ -40,6 +40,7 @@ const UNSEEN_MS_MAX = 65_000;
 
 interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
   readonly call: ExecutorCall;
+  /** The name shown to the user. Repeated names are numbered, as in "name (2)". */
   readonly name: string;
   /** The position, in the job's request log, of the request that added the call. */
   position?: number;
@@ -48,10 +49,11 @@ interface OpenCall extends Pick<CallChoice, 'item' | 'failedToken'> {
 
 interface EndedCall extends OpenCall {
   readonly ended: EndedItem;
+  /** When the call was first seen to be finished, by `performance.now()`. */
   readonly sinceMs: number;
 }
 
-/** Returns how often `key` has been counted, including this time. */
+/** Increments the count of `key`, and returns the new count. */
 const count = (counts: Map<string, number>, key: string): number => {
   const times = (counts.get(key) ?? 0) + 1;
   counts.set(key, times);
@@ -169,10 +171,12 @@ export class OpenCalls {
     return !this.awaitsJob && this.undelivered.length === 0;
   }
 
+  /** Whether any call has yet to finish in the job. */
   get awaitsJob(): boolean {
     return this.byId.size > 0;
   }
 
+  /** Records the unfinished items that an earlier program submitted to batch jobs. */
   inherit(items: readonly string[]): void {
     for (const item of items) this.inherited.set(identityIn(item), item);
   }
@@ -220,6 +224,7 @@ export class OpenCalls {
     else this.undelivered.push({ ...open, ended: kept, sinceMs: performance.now() });
   }
 
+  /** Records the position, in the job's request log, of the request that added these items. */
   noteAdded(items: readonly NewItem[], position: number): void {
     for (const open of items.flatMap(({ item }) => this.byItem.get(item) ?? []))
       open.position = position;
@@ -232,6 +237,9 @@ export class OpenCalls {
     }
   }
 
+  /**
+   * Applies a change from the ledger. If it finishes an open call, queues that call for delivery.
+   */
   note(change: ItemChange): void {
     const identity = identityIn(change.item);
     if (change.kind === 'ended' && this.inherited.get(identity) === change.item)
@@ -307,6 +315,10 @@ export class OpenCalls {
     return doneItem(shard.epoch, item, state);
   }
 
+  /**
+   * Sends a finished call's outcome to the program. If `outcome` is null, the record is not yet
+   * visible, so the call is queued again until UNSEEN_MS_MAX has passed.
+   */
   private deliver(open: EndedCall, outcome: ExecutorOutcome | null): void {
     const { call, name, item, sinceMs } = open;
     if (outcome === null && performance.now() - sinceMs < UNSEEN_MS_MAX)

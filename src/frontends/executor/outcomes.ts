@@ -23,6 +23,7 @@ import type { PythonFiles, Differences } from '../../jobs/reader/states/python-f
 import { Losses } from '../../jobs/store/lost-results.ts';
 import type { ExecutorCall } from './call.ts';
 
+/** The exit status of a worker whose function raised an exception. */
 export const RAISED = 1;
 /**
  * The exit status of a worker that could not load the call or store its result. The function itself
@@ -76,18 +77,25 @@ export interface ExecutorOutcome {
 /** The data read from storage for a finished call. */
 interface Reading {
   readonly token: number;
+  /**
+   * The result record. Null if the attempt produced none, and 'unseen' if one is expected but
+   * cannot be found, perhaps because it is not yet visible on this host.
+   */
   readonly record: Result | null | 'unseen';
   /**
    * The last lines of stdout, or of stderr if the worker printed no outcome. Null if the file is
    * not visible on this host.
    */
   readonly lines: readonly string[] | null;
+  /** The parsed outcome line, or null if there is no valid one. */
   readonly fields: OutcomeFields | null;
+  /** The files that the call read or wrote, and that have changed since. */
   readonly differences: Differences;
 }
 
 const NO_DIFFERENCES: Differences = { inputs: [], outputs: [] };
 
+/** Whether the worker exited in one of the ways that print an outcome line. */
 const hasAnswer = (record: Result | null): boolean =>
   [0, RAISED, HOST_FAILED].includes(record?.exitStatus ?? -1);
 
@@ -102,6 +110,7 @@ const warningsIn = ({ stderr }: Result): number | null =>
     ? null
     : (inlineBytesOf(stderr).toString().match(WARNING)?.length ?? 0);
 
+/** Builds the outcome as the worker reported it, without checking whether it is still valid. */
 const answerIn = (
   ended: EndedItem,
   record: Result | null,
@@ -215,6 +224,10 @@ export class Outcomes {
     return found;
   }
 
+  /**
+   * Reads everything needed to evaluate these items, keyed by item. `isStored` is true if they
+   * finished before this script submitted them, and false if they have just finished.
+   */
   private async readAll(
     items: readonly EndedItem[],
     isStored: boolean,
@@ -261,6 +274,10 @@ export class Outcomes {
     return lines?.filter((line) => line !== '') ?? null;
   }
 
+  /**
+   * Returns the outcome, marked with a `loss` or `doubt` if it may no longer be valid for `call`.
+   * Returns null if its record or output is not yet visible on this host.
+   */
   private evaluate(ended: EndedItem, call: ExecutorCall, reading: Reading): ExecutorOutcome | null {
     const { record, lines, fields, differences } = reading;
     if (record === 'unseen' || lines === null) return null;

@@ -16,6 +16,7 @@ import { layout } from '../../base/records/layout.ts';
  */
 const ITEMS_PER_REQUEST = 10_000;
 
+/** Removes and returns the oldest entries of the queue, as many as fit in one request. */
 const takeFrom = <T>(queue: Map<string, T>): T[] => {
   const taken: T[] = [];
   for (const [key, value] of queue) {
@@ -32,6 +33,7 @@ export interface RequestEvents extends RunnerEvents {
   readonly states: () => readonly ShardState[];
 }
 
+/** The job and selection that a request addresses. */
 type Target = NonNullable<Awaited<ReturnType<Runner['open']>>>;
 
 export class CallRequests {
@@ -48,7 +50,9 @@ export class CallRequests {
   private readonly toRun = new Map<string, NewItem>();
   private readonly toSelect: NewItem[] = [];
   private readonly toCancel: string[] = [];
+  /** The paths of the markers that `markVersionReused` has queued, and that do not exist yet. */
   private readonly toMark = new Set<string>();
+  /** Every path that has been queued in `toMark`, so that none is created twice. */
   private readonly marked = new Set<string>();
   private readonly kept: ReusedCalls;
   private isFlushDue = false;
@@ -109,6 +113,7 @@ export class CallRequests {
     this.wake();
   }
 
+  /** Starts storing the queued requests, unless that is already in progress. */
   private wake(): void {
     if (this.isBusy) return;
     this.isBusy = true;

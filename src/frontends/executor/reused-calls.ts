@@ -21,6 +21,7 @@ import {
 } from '../../runner/steering/rules/reused-set.ts';
 
 const CHECK_INTERVAL_MS = 1_000;
+/** A request that lists at most this many keys is small enough to store early. */
 const SHORT_KEYS_MAX = 1_000;
 const WAIT_MS = { least: 30_000, perCall: 1 };
 /**
@@ -34,6 +35,7 @@ export class ReusedCalls {
   private readonly onDue: () => void;
   /** Every item that this script has added, or will add, to the selection. */
   private readonly named = new Set<string>();
+  /** The keys of the items in the current batch. */
   private keys = new Set<string>();
   private timer: NodeJS.Timeout | undefined;
 
@@ -75,6 +77,7 @@ export class ReusedCalls {
     return countListedKeys(set) <= REUSED_KEYS_MAX ? [set] : splitIntoExplicitSets(keys);
   }
 
+  /** Encodes the current batch as compactly as the ledger allows. */
   private describe(): ReusedSet {
     const { keys, named } = this;
     if (keys.size <= LISTED_KEYS_MAX) return { keys: [...keys] };

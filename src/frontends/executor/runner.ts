@@ -29,7 +29,10 @@ export interface Runner {
    * and the result is null if none have been yet.
    */
   open(hasWork: boolean): Promise<({ epoch: string } & Pick<AddOptions, 'nextSelection'>) | null>;
-  /** Prompts the masters to apply all requests up to and including this one. */
+  /**
+   * Prompts the masters to apply all requests up to and including this one. `hasWork` is true if
+   * the requests add items to run, for which new batch jobs may be needed.
+   */
   announce(record: StoredRequest, hasWork: boolean): Promise<void>;
   /** Sets whether the program is currently waiting for calls to finish. */
   expect?(isWaiting: boolean): void;

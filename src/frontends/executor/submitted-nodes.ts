@@ -21,6 +21,7 @@ import { sleepExcludingOutages } from '../../base/async/waiting.ts';
 import { RealClock } from '../../host/process/clock.ts';
 import { guardJob } from '../run/guard.ts';
 
+/** How long to wait for the masters to respond, not counting file server outages. */
 const ANSWER_MS = 120_000;
 /** After a job ends, its last results may take this long to become visible and be read. */
 const LAST_RESULTS_MS = 90_000;
@@ -40,6 +41,7 @@ export class SubmittedNodes implements Runner {
   private readonly line: ExecutorConfiguration;
   private readonly directory: RealDirectory;
   private hasSubmitted = false;
+  /** Cancels `failAtEnd`. Null unless the program is waiting for calls. */
   private watch: AbortController | null = null;
   private onFailure: RunnerEvents['onFailure'] = () => {};
 
@@ -54,6 +56,7 @@ export class SubmittedNodes implements Runner {
     guardJob(this.line.values);
   }
 
+  /** Returns the job and selection that requests should address. */
   private async target(): ReturnType<Runner['open']> {
     const { directory } = this;
     const submission = await StoredSubmission.open(directory);
@@ -111,6 +114,10 @@ export class SubmittedNodes implements Runner {
     });
   }
 
+  /**
+   * Waits for the job to end, and then rejects, because a call that is still pending will never
+   * run. The caller aborts `signal` if all calls finish first.
+   */
   private async failAtEnd(signal: AbortSignal): Promise<never> {
     const { error } = await waitForJob(this.directory.root, { signal });
     if (error !== null) throw error;

@@ -15,6 +15,7 @@ import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 /** Output is split into chunks of this size, to stay below the size limit of a log record. */
 const PART_BYTES = 48 * 1024;
 
+/** The attempt's standard error or, if that is empty, the failure message that the program gave. */
 const textOf = ({
   failed,
   stderr,
@@ -28,6 +29,7 @@ const textOf = ({
   return Buffer.concat([Buffer.from(stderrBase64, 'base64'), ...rest]);
 };
 
+/** Returns the size and digest of a stream that is logged in full. */
 const whole = (bytes: Buffer): CommandResult['stderr'] => ({
   bytes: bytes.length,
   sha256: contentDigest(bytes),

@@ -24,6 +24,11 @@ import type { RunPreview } from '../../library/api/preview.ts';
 import type { Settings } from '../../library/options/settings.ts';
 import { hasReason } from '../../runner/plan/reasons.ts';
 
+/**
+ * Returns a function that finds the words of an item's command that may name files, using this
+ * process's environment and working directory. `companions` are the `PATH.*` files beside shared
+ * inputs, such as their indexes.
+ */
 const wordsHere = (
   master: Settings['master'],
   companions?: string[],

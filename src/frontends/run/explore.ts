@@ -34,6 +34,7 @@ const BUILD_MEMORY_BYTES = 2 ** 31;
  */
 const RESERVED_FUZZER_OPTION = /^-(?:[iofMSN]|-$)/;
 
+/** Splits a flag's value into words, unless it is the path of an existing file, spaces included. */
 const wordsOf = (flag: string, typed: string): string[] =>
   (existsSync(typed) ? [typed] : splitWords(typed)) ??
   refuseUsage(`${flag}: unterminated quote in ${typed}`);
@@ -89,6 +90,10 @@ const checkFlags = ({ values, given }: Parsed, settings: Settings, engine: strin
     );
 };
 
+/**
+ * Opens the coverage build, together with the sanitizer build if there is one. Resolves to null
+ * without --coverage.
+ */
 const openBuilds = async (
   { values }: Parsed,
   master: Settings['master'],

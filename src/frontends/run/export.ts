@@ -11,6 +11,7 @@ import { Export, type ExportSource } from '../../jobs/export/export.ts';
 
 const NAMES_SHOWN = 10;
 
+/** Prints a warning that lists the first few `paths`, which are relative to the destination. */
 const warnOf = (what: string, typed: string, paths: readonly string[]): void => {
   if (paths.length === 0) return;
   const shown = paths.toSorted().slice(0, NAMES_SHOWN);

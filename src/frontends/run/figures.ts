@@ -10,6 +10,7 @@ import type { MasterEvent } from '../../coordinator/members/events.ts';
 
 const PUBLISH_INTERVAL_MS = 5_000;
 const SCHEMA = 'flockstep-told-v1';
+/** The length limit for the list of lost masters in a message. */
 const LOST_CHARACTERS_MAX = 4_000;
 
 type Counted = Pick<Figures, 'renewals' | 'calls'>;
@@ -41,6 +42,7 @@ export class FiguresPublisher {
   private timer: NodeJS.Timeout | null = null;
   private figures: Figures;
   private hasPublished = false;
+  /** Whether all inputs have been listed. */
   private hasImported = false;
   private isTimeUp = false;
   private counted: () => Counted = () => ({});

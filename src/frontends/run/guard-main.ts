@@ -45,6 +45,10 @@ const guardedCall = (): BlockingCall['current'] => {
   return call?.target.isWatched === true || read('masters') > 0 ? call : null;
 };
 
+/**
+ * Runs on each tick if the job waits out file server outages. Counts the stop signals that the
+ * blocked event loop cannot handle, warns of an outage, and acknowledges the first stop request.
+ */
 const followOutage = (): void => {
   const call = guardedCall();
   if (blockedMs > 0 && (call !== null || read('masters') > 0)) signals ??= new SignalCounter();
@@ -73,6 +77,8 @@ const reasonToKill = (): string | null => {
     return `this master has been stuck for ${Math.floor(deadlineMs / 1000)} s`;
   const isBlocked = blockedMs >= OUTAGE_MS_MIN;
   const isStopOverdue = stoppingMs >= read('killGraceMs') + STOP_MS_MAX;
+  // After a second stop request, kill at once if the event loop is blocked, because it cannot act
+  // on the request. If it is running during an outage, first allow time for an orderly exit.
   if (isBlocked ? stoppingMs > 0 : read('isOutage') === 1 && isStopOverdue)
     return 'stopped while waiting for the file server';
   if (orphanedMs === 0 || orphanedMs < read('exitWithinMs')) return null;
@@ -81,6 +87,7 @@ const reasonToKill = (): string | null => {
 };
 
 setInterval(() => {
+  // The main thread is making progress if its timer has fired or it has begun another file call.
   const progress = read('beats') + blockingCall.begun;
   blockedMs = progress === lastProgress ? blockedMs + HANG_TICK_MS : 0;
   lastProgress = progress;

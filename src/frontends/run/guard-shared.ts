@@ -11,15 +11,18 @@ import type { SlowCall } from '../../host/fs/hangs/outages.ts';
 
 /** Indexes into the shared array `GuardData.slots`. Booleans are stored as 0 or 1. */
 export const SLOTS = {
+  /** A counter that the event loop increments regularly, to show that it is not blocked. */
   beats: 0,
   /** The time limit for one file call. */
   deadlineMs: 1,
+  /** The number of masters running in this process. */
   masters: 2,
   /**
    * How long an agent may keep running after its client program has died. 0 while the program is
    * alive.
    */
   exitWithinMs: 3,
+  /** The process waits for an unresponsive file server to recover, and reports the outage. */
   ridesOutOutages: 4,
   /** The user has been warned of an outage that has not ended yet. */
   isOutage: 5,
@@ -33,6 +36,7 @@ export const SLOTS = {
 
 export interface GuardData {
   readonly slots: Int32Array;
+  /** The memory in which the main thread records its current synchronous file call. */
   readonly blockingCall: SharedArrayBuffer;
 }
 

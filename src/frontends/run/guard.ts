@@ -103,7 +103,11 @@ const reportOutages = (): void => {
   });
 };
 
-/** Starts the guard for a job's directories. Call this before the first access to them. */
+/**
+ * Starts the guard for a job's directories. Call this before the first access to them. A diagnostic
+ * command such as `qualify` sets `isDiagnostic`, so that a hung call is subject to the ordinary
+ * deadline instead of being waited out as an outage.
+ */
 export const guardJob = (flags: FlagValues, { isDiagnostic = false } = {}): void => {
   const current = workingDirectory();
   const journals = flags['call-journal'] === 'state' ? undefined : flags['call-journal'];

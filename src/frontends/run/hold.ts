@@ -19,6 +19,10 @@ const POLL_INTERVAL_MS = 1_000;
  */
 export const attachedPath = (output: string): string => join(output, PYTHON_DIRECTORY, 'attached');
 
+/**
+ * Returns `ports` with a worker pool that keeps an idle master running while `expectsInputs`
+ * returns true.
+ */
 export const withHold = (ports: MasterPorts, expectsInputs: () => boolean): MasterPorts => ({
   ...ports,
   workers: (...master) =>

@@ -5,6 +5,10 @@ import type { MayNotify } from './metrics-and-notify.ts';
 
 /** Hooks into the lifecycle of this process's master. */
 export interface MasterHooks {
+  /**
+   * Wraps the function that runs the master, for example to change its options or observe its
+   * events.
+   */
   readonly around?: (run: MasterRunner) => MasterRunner;
   /** Called when the master ends, and again if the export then fails. */
   readonly onOutcome?: (outcome: MasterOutcome) => void;

@@ -28,10 +28,15 @@ export const eitherSignal = (given: AbortSignal | undefined, own: AbortControlle
 export const hasBacklog = ({ pending, areAllTooLarge }: ProgressEvent): boolean =>
   pending > 0 && areAllTooLarge?.() !== true;
 
+/**
+ * Whether the job can do without this master at the moment. `isWatching` is true with `--watch`.
+ */
 const isSpare = (progress: ProgressEvent, isRoot: boolean, isWatching: boolean): boolean => {
   const { active, leased, firstOpen } = progress;
   if (active > 0 || hasBacklog(progress) || (isRoot && leased === 0)) return false;
   if (progress.isLastToStay?.() === true) return false;
+  // `firstOpen` returns 0 while inputs are being listed. More items may then appear, so stay,
+  // except with --watch, where the job waits for new inputs indefinitely.
   const isListing = firstOpen?.() === 0;
   return isWatching || !isListing;
 };

@@ -44,6 +44,7 @@ const STREAM_GRACE_MS = 2000;
  */
 const EXIT_WAIT_MS = 5000;
 const MESSAGE_PREFIX = '{"schema":"flockstep-told-v1"';
+/** Matches a path that refers to an open file descriptor, and captures its number. */
 const DESCRIPTOR = /^\/(?:dev|proc\/self)\/fd\/([0-9]{1,4})$/;
 
 export interface MasterEnd {
@@ -139,6 +140,7 @@ class LocalMaster {
   readonly ended: Promise<MasterEnd>;
   readonly #child: Child;
   #stdout = '';
+  /** The last stop signal that this process sent to the master. */
   #asked: StopSignal | null = null;
 
   constructor(rank: number, settings: Settings, env: NodeJS.ProcessEnv, listeners: Listeners) {
@@ -174,6 +176,10 @@ class LocalMaster {
     this.#child.process.kill('SIGCONT');
   }
 
+  /**
+   * Forwards the master's messages and standard error, and buffers its final report. `live` is true
+   * if the terminal shows a progress line, which must be cleared before printing.
+   */
   #relay({ consumers, terminal, onJoined }: Listeners, live: boolean): void {
     const { stdout, stderr } = this.#child.process;
     const lines = new LineSplitter((line) => {
@@ -270,6 +276,7 @@ export const combinedReport = (run: LocalRun): Report | null => {
     .filter(({ exitCode, quiescence }) => exitCode === run.exitCode && quiescence !== null)
     .filter(({ exitCode }) => exitCode <= 1)
     .toSorted((a, b) => b.perMaster.length - a.perMaster.length)[0];
+  // Whether root stopped without a fault of its own, but did not see the job finish.
   const isRootLate =
     root !== null && root.quiescence === null && [0, 1, 75].includes(root.exitCode);
   const chosen =

@@ -27,6 +27,7 @@ export class MetricsAndNotify {
   private readonly notifier: Notifier | null;
   private readonly bugs: BugNotices | null;
   private readonly mayNotify: MayNotify | undefined;
+  /** The latest statistics from each master, by rank. */
   private readonly known = new Map<number, Figures>();
   private isTimeUp = false;
 

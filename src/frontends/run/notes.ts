@@ -25,6 +25,10 @@ const TEXT_CHARACTERS_MAX = 1_000;
 /** The longest wait for the last write when the master ends. */
 const CLOSE_MS = 500;
 
+/**
+ * Maps each master event that is noted to the kind under which its note is stored. A master is
+ * 'resting' while it backs off after failures, and 'draining' once it has been asked to stop.
+ */
 const KINDS = { view: 'view', resting: 'rests', draining: 'asked' } as const;
 
 /** The message of a log entry, with its path and cause. */
@@ -54,6 +58,7 @@ export class Notes {
     const noted =
       (level: 'info' | 'warn' | 'error') =>
       (fields: LogSwitches, message: string): void => {
+        // Entries marked `isForPeople` are notices for the terminal, and are not noted.
         if (fields.isForPeople !== true) this.add(kindOf(fields), entryText(fields, message));
         log[level](fields, message);
       };

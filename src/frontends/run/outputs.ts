@@ -47,7 +47,10 @@ import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 
 const WAITING_BYTES_MAX = 16 * 1024 * 1024;
 
-/** Returns null if neither --print nor --joblog is given. Throws E_USAGE for conflicting flags. */
+/**
+ * Returns null if neither --print nor --joblog is given. Throws E_USAGE for conflicting flags.
+ * `isOnePlace` is true if a single process prints the output of all masters.
+ */
 export const requestedOutput = (
   values: FlagValues,
   isOnePlace: boolean,
@@ -94,6 +97,7 @@ const unprintedWarning = (
 ): string | null => {
   if (printed === null && (!resumed || perMaster.length < masters)) return null;
   const ofRun = printed ?? perMaster.reduce((sum, each) => sum + each.published + each.failed, 0);
+  // `earlier` counts done items outside the current selection, which --print would not show.
   const left = published - earlier + failed - ofRun;
   if (left <= 0) return null;
   return (
@@ -107,7 +111,9 @@ export class Outputs {
   private readonly context: Context;
   private readonly joblog: Joblog | null;
   private readonly order: InOrder<EndedCommand> | null;
+  /** Resolves when all output queued so far has been printed. */
   private printed: Promise<void> = Promise.resolve();
+  /** The size of the output that is held in memory until it is printed. */
   private waitingBytes = 0;
   private printedCount = 0;
   /** The IDs (incarnations) of the masters whose output this process writes. */
@@ -202,6 +208,11 @@ export class Outputs {
         );
   }
 
+  /**
+   * Warns if another master may have exited before writing all its output for `flag`. Such a master
+   * leaves a marker file behind (output-gaps.ts). The markers are removed once the job is complete,
+   * so that the warning is not repeated after that.
+   */
   private async reportGaps(flag: OutputFlag, isJobComplete: boolean): Promise<void> {
     const { dir, outputAsTyped } = this.context;
     for (const master of this.complete) await removeMarker(dir, master, flag);

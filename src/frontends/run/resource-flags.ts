@@ -118,7 +118,11 @@ const mastersOf = (localMasters: number, launched: Launched): number => {
   return localMasters > 1 ? localMasters : (localSize ?? 1);
 };
 
-/** Throws E_RESOURCES if there are too few CPUs to pin even one command. */
+/**
+ * Returns the options for --pin. `cpus` is the number of CPUs per command. If it is undefined, each
+ * item specifies its own, and takes them from a pool of `pooled` CPUs. Throws E_RESOURCES if there
+ * are too few CPUs to pin even one command.
+ */
 const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   const all = allowedCpus(cpus === 1);
   if (all.length < (cpus ?? 1))
@@ -127,6 +131,11 @@ const pinOptionsOf = (cpus: number | undefined, pooled: number): PinOptions => {
   return { program, all, ...(cpus === undefined ? { pooled } : {}) };
 };
 
+/**
+ * Returns the settings with the resource flags applied, and a notice for the user if memory or GPUs
+ * limit the number of workers. `place` gives the CPUs available to this process, and how a launcher
+ * started it.
+ */
 export const withResources = (
   settings: Settings,
   values: FlagValues,

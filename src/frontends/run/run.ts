@@ -133,9 +133,10 @@ const plainContext = ({ outputAsTyped, commandName, only }: Settings): TextConte
 });
 
 /**
- * How much of the report this master prints. The master that is root when the run ends prints all
- * of it. Any other master prints one line if it was started with --join, and otherwise only its own
- * errors.
+ * How much of the report this master prints:
+ * - `whole`: all of it. This is for the master that is root when the run ends.
+ * - `line`: one line, for any other master that was started with --join.
+ * - `failure`: only its own error, if it has one.
  */
 type Part = 'whole' | 'line' | 'failure';
 
@@ -248,7 +249,11 @@ const partToPrint = (settings: Settings, outcome: MasterOutcome): Part => {
   return isLastRoot ? 'whole' : others;
 };
 
-/** Starts the batch jobs of the steps that wait for this job. Resolves to the messages for the user. */
+/**
+ * Starts the batch jobs of downstream steps, and resolves to the messages for the user. After an
+ * error in a batch job, this is left to submit/in-allocation.ts, which first records how the
+ * allocation ended.
+ */
 const handOver = async (
   { dir, master }: Settings,
   flags: FlagValues,
@@ -300,6 +305,9 @@ const installGuards = (
   };
 };
 
+/**
+ * Runs one master in this process, prints its part of the report, and resolves to the exit status.
+ */
 const runOne = async (
   settings: Settings,
   wanted: RequestedOutput,
@@ -373,6 +381,10 @@ const runOne = async (
   return conclude(settings, { ...report, ...failure }, { part, monitoring });
 };
 
+/**
+ * Runs several masters as child processes, prints their combined report, and resolves to the exit
+ * status.
+ */
 const runMany = async (
   settings: Settings,
   { outputs: requested, flags, onJoined }: RequestedOutput,
@@ -422,6 +434,7 @@ const recordCommandLine = (parsed: Parsed, settings: Settings, epoch: string): v
     storeCommandLine(parsed, settings, { epoch, folder: layout.state(epoch) });
 };
 
+/** The entry point of both `run` and `master`. Resolves to the exit status. */
 export const runOrMaster = async (line: Parsed, hooks: MasterHooks = {}): Promise<number> => {
   const touches = line.values.touch === true;
   const parsed = touches ? prepareTouchCommandLine(line) : line;

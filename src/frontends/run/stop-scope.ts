@@ -6,11 +6,17 @@ import type { Settings } from '../../library/options/settings.ts';
 import type { MasterEvent } from '../../coordinator/members/events.ts';
 
 export interface StopScope {
+  /** Aborted to stop the whole job. */
   readonly drain: AbortSignal;
+  /** Aborted to make only this master leave, while the others continue. */
   readonly leave: AbortSignal;
   onEvent(event: MasterEvent): void;
 }
 
+/**
+ * Routes `request`, which is aborted on the first stop signal, to either `drain` or `leave`. The
+ * setting `leaves` forces the latter.
+ */
 export const stopScope = (
   { leaves, parent, master }: Pick<Settings, 'leaves' | 'parent' | 'master'>,
   request: AbortSignal,

@@ -62,6 +62,11 @@ export const prepareTouchCommandLine = (parsed: Parsed): Parsed => {
   return { ...parsed, values: { ...values, ...ignored }, flags: { ...flags, touch: undefined } };
 };
 
+/**
+ * Returns the name of a program that the command appears to get from --setup, or null. This is
+ * either a program that cannot be found without the setup, or one that a stored result records as
+ * coming from it.
+ */
 const programFromSetup = async (
   { master, equipment }: Settings,
   job: JobReader | null,

@@ -32,10 +32,9 @@ const DIRECTORIES_MAX = 64;
 
 export interface Checked {
   readonly items: number;
-  /**
-   * `open` counts the unfinished items that will run, and `unnamed` those that `--only` excludes.
-   */
+  /** The number of unfinished items that will run. */
   readonly open: number;
+  /** The number of pending items that `--only` excludes. */
   readonly unnamed: number;
   /**
    * Whether there are failed items or rejected inputs, so that the exit status is 1 even if nothing
@@ -44,7 +43,9 @@ export interface Checked {
   readonly hasFailures: boolean;
   readonly failed: number;
   readonly refused: number;
+  /** Whether the run would select exactly the same items as the previous one. */
   readonly isSameSelection: boolean;
+  /** Whether the run would restore the previous results of items whose rerun was interrupted. */
   readonly restoresResults: boolean;
   /** The upstream steps that are still in progress, and may produce more items. */
   readonly awaited: readonly string[];
@@ -55,6 +56,10 @@ export interface Checked {
   readonly facts: Facts;
 }
 
+/**
+ * The state of the job when it was checked. It is stored in the submission, and describes the job
+ * until a master starts a new selection.
+ */
 type Facts = Omit<NonNullable<Submission['checked']>, 'sha256'>;
 
 const factsOf = ({ input, nullSeparated, copies }: Settings, { items, job }: RunPreview): Facts => {

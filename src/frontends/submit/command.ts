@@ -13,6 +13,10 @@ const SCHEMA = 'flockstep-submit-v1';
 
 const warn = (text: string): void => void printMessage(`flockstep: ${printable(text)}\n`);
 
+/**
+ * Runs `submit`, and resolves to its exit status. With `expectsItems`, the caller will add items
+ * afterwards, so nodes are requested even if there is nothing to run yet.
+ */
 export const performSubmit = async (
   parsed: Parsed,
   { expectsItems = false } = {},

@@ -64,6 +64,10 @@ const ROOT_POLL_MS = 200;
  * because it may be killed before the answer arrives.
  */
 const SLOW_ANSWER_MS = 2_000;
+/**
+ * The pauses between queries of the batch system, while waiting for it to recover from an error or
+ * for the other batch jobs to end.
+ */
 const LOST_PAUSES_MS = [1_000, 4_000, 10_000];
 
 const notify = (text: string): Promise<void> => printMessage(`flockstep: ${printable(text)}\n`);
@@ -114,6 +118,7 @@ class Allocation {
   private readonly submission: StoredSubmission;
   private readonly values: FlagValues;
   private readonly id: string;
+  /** Identifies this batch job by its slot, and by how many times that slot has been started. */
   private readonly start: Start;
   private readonly ticket: OwnTicket;
   /**
@@ -138,6 +143,7 @@ class Allocation {
     this.start = { slot, number: historyOf(submission.marks, slot).starts + 1 };
   }
 
+  /** If this slot has used up its replacements, the message that says so. Otherwise null. */
   private get whyNoStart(): string | null {
     const { replacementsMax } = this.submission.record;
     const { fuzzers = 0, 'max-interruptions': given = TASK_DEFAULTS.maxInterruptions } =
@@ -185,11 +191,16 @@ class Allocation {
     return true;
   }
 
+  /**
+   * Wraps `run` so that the master records its progress in the submission, leaves when its node is
+   * no longer needed and, while it is root, requests more nodes if there is a backlog.
+   */
   around(run: MasterRunner): MasterRunner {
     const { submission, values, start } = this;
     return async (given, ports, control) => {
       const node = { identity: ports.identity.observe(), lock: given.lock ?? 'auto' };
       const refusal = await validateFirstNode(submission, { ...node, start, batchJob: this.id });
+      // Decides whether this master may start a new run, as opposed to joining one.
       const mayFound = (): boolean => {
         if (refusal !== null) throw refusal;
         return !submission.isClosed;
@@ -254,6 +265,8 @@ class Allocation {
     const { submission } = this;
     const exitKind = classifyAllocationEnd(outcome, this.wasAskedToLeave);
     const isClosed = unlessFailing(() => submission.isClosed) === true;
+    // A master without a rank never joined the run. If the submission is closed, it arrived too
+    // late to have anything to report. The same goes for one whose directory has been removed.
     if (isClosed && (outcome.rank === null || submission.isGone)) return false;
     const isGivenUp =
       exitKind === 'interrupted' &&
@@ -305,6 +318,7 @@ class Allocation {
     return null;
   }
 
+  /** Records the job's outcome in the submission, and cancels the remaining batch jobs. */
   private async endSubmission(end: End, isRoot: boolean): Promise<void> {
     const { submission } = this;
     submission.close();
@@ -345,6 +359,10 @@ class Allocation {
     await reconcile(this.submission, { endsRunning: true, spared: this.id });
   }
 
+  /**
+   * Arranges a replacement for this interrupted batch job, unless it was cancelled or its slot has
+   * used up its replacements. Resolves like `end`.
+   */
   private async replace(end: End): Promise<number | null> {
     const { submission, start } = this;
     const { system, record } = submission;

@@ -20,6 +20,10 @@ interface Node {
   readonly batchJob: string;
 }
 
+/**
+ * Whether the submission has other nodes, either started earlier or still in the queue. A started
+ * node leaves marker files whose names begin with its slot, its position among the --nodes.
+ */
 const hasOtherNodes = async (submission: StoredSubmission, node: Node): Promise<boolean> => {
   if (submission.marks.some((name) => !name.startsWith(`${node.start.slot}.`))) return true;
   const jobs = await submission.system.queue(submission.record).catch(onFailure([]));

@@ -73,6 +73,7 @@ export const continuesSubmission = async (
   const isPaused = present === 0 && (await last.isPaused());
   if ((present === 0 && !isPaused) || last.isClosed) return false;
   const { work, nodes, user } = last.record;
+  // Only submissions in format version 1 lack a node count. Their digest is computed differently.
   const isSameWork = work === (nodes === undefined ? order.workOfVersion1 : order.work);
   if (isSameWork && user === order.jobs.user)
     return nodes === undefined || isOnSameCluster(last, order);
@@ -140,7 +141,8 @@ export const requestFirstNodes = async (
 
 /**
  * Tests whether the batch system accepts the batch options, and resolves to them, with a smaller
- * memory request if necessary. Throws E_BATCH if it rejects them.
+ * memory request if necessary. Throws E_BATCH if it rejects them, with `consequence` appended to
+ * the message.
  *
  * Only a real batch job goes through all of a site's checks, so a trial job is submitted and
  * cancelled. It has no valid ticket, so it does no work if it starts, and a different name, so it
@@ -175,6 +177,7 @@ export const changeNodes = async (
 ): Promise<readonly string[]> => {
   const { nodes, jobs, settings, inform } = order;
   const before = await submission.wanted();
+  // A submission in format version 1 stores no node count, so its queue can only be topped up.
   if (before === null)
     return addMissing(submission, { nodes, options: choicesOf(order).at(-1) ?? jobs.options });
   if (order.step !== null)

@@ -23,7 +23,11 @@ export const asOneRun = async (
   submission: StoredSubmission,
   hasMaxTime: boolean,
 ): Promise<OneRun> => {
+  // The selections that earlier batch jobs of this submission started. A selection is identified by
+  // the number of the first view of its run.
   const ownSelections = submission.foundedViews;
+  // Whether --retry-failed has already been applied: by the earlier submission that this one
+  // continues or, in a run without input options, by an earlier batch job.
   const hasRetried =
     submission.record.continues !== undefined ||
     (given.continuesSelection === true && ownSelections.length > 0);

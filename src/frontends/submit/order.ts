@@ -71,6 +71,7 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
   readonly settings: Settings;
   /** Null unless the job is a pipeline step. */
   readonly step: ResolvedStep | null;
+  /** A random ID for the submission. A batch job that finds a different one stored does no work. */
   readonly identity: string;
   readonly nodes: number;
   readonly replacementsMax: number;
@@ -81,6 +82,7 @@ export interface SubmitOrder extends Pick<Submitter, 'warn'> {
    * options.
    */
   readonly jobs: BatchJobs;
+  /** The directory for the logs of the batch jobs. */
   readonly logs: string;
   /** The flags and command that each master receives. */
   readonly spec: JobSpec;
@@ -133,6 +135,10 @@ const masterFlagsOf = (given: JobFlags): JobFlags => {
   return pickFlags(flags, ['leave-idle', ...JOB_FLAGS.filter((name) => !OWN_FLAGS.has(name))]);
 };
 
+/**
+ * Returns the command, followed by its `:::` and `::::` groups. The path of a pipe after `::::` is
+ * replaced with '-', the name under which its copy is stored.
+ */
 const commandOf = (parsed: Parsed): string[] => {
   const { command, combinations } = sourcesOfItems(parsed);
   let areFiles = false;
@@ -170,6 +176,7 @@ export const prepareOrder = async (
     refuseUsage(
       '--fail-fast cannot be used with submit, because its nodes start and stop independently',
     );
+  // Called only to reject conflicting output flags now, instead of in each batch job.
   requestedOutput({ ...values, json: false }, false);
   const environment = { ...(variables ?? exactEnvironment()), PWD: directory };
   const explored = await settingsOfNode(parsed, directory);

@@ -58,12 +58,17 @@ const amountsInColumns = async (settings: Settings): Promise<Amounts> => {
   return { largest, mean, items, hasFraction };
 };
 
-/** Throws E_USAGE if --cpus or --gpus is less than an item needs. */
+/**
+ * Derives a node's CPU and memory request from the needs of the items. Throws E_USAGE if --cpus or
+ * --gpus is less than an item needs.
+ */
 const needsOfItems = async (
   settings: Settings,
   values: FlagValues,
 ): Promise<Pick<AllocationRequest, 'cpus' | 'least' | 'wantedMemoryBytes'>> => {
   const { largest, mean, items, hasFraction } = await amountsInColumns(settings);
+  // Overrides `amounts` with the flags that give one amount for all items. --memory-per-item may
+  // list increasing limits for retries, and `step` selects the first (0) or the last (-1).
   const withFixed = (amounts: Resources, step: 0 | -1): Resources => ({
     cpus: plainValue(values['cpus-per-item']) ?? amounts.cpus,
     memoryBytes: plainValues(values['memory-per-item']).at(step) ?? amounts.memoryBytes,

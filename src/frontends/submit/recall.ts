@@ -67,8 +67,12 @@ export class Recall {
     const logSubmitted = (id: string): void =>
       options.log(`there is new work: submitted batch job ${id}`);
     const wanted = await submission.wanted();
+    // A submission in format version 1 has neither a stored node count nor tickets.
     if (wanted === null)
       return (await recallReleasedNodes(submission, recalls)).forEach(logSubmitted);
+    // Each batch job has a ticket, a stored record that authorizes it to run. There is nothing to
+    // recall if every wanted node has been requested, and no ticket is marked for its node to
+    // return.
     const { open, slots } = await submission.tickets.read();
     if (slots >= wanted.nodes && open.every(({ returns }) => returns === null)) return;
     const { submitted, trouble } = await reconcile(submission, { recalls });

@@ -11,7 +11,9 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 const UNWANTED_POLL_MS = 15_000;
 
 export class Release {
+  /** Aborted, with the reason, when the master should leave. */
   readonly controller = new AbortController();
+  /** Whether the master was asked to leave because the job is paused. */
   isForPause = false;
   private readonly ticket: OwnTicket;
   private readonly idleMs: number;

@@ -51,6 +51,7 @@ const IDS_SHOWN = 8;
  */
 const warnOfDropped = async (last: StoredSubmission, order: SubmitOrder): Promise<void> => {
   if ((await latestView(last)) !== null) return;
+  // `lastOnItems` is the position of the last request that adds or cancels items, or 0.
   if ((await readLogEnd(last, last.firstEpoch)).state.lastOnItems > 0)
     order.warn(
       'warning: this command starts a new job, so earlier `add` and `cancel` requests no longer apply',
@@ -161,6 +162,10 @@ const isStepUnrecorded = async (
   { directory }: StoredSubmission,
 ): Promise<boolean> => step !== null && !(isSameSelection && (await isUpToDate(step, directory)));
 
+/**
+ * Creates a new submission, and requests nodes for it unless there is nothing for them to do.
+ * `last` is the previous submission, if any.
+ */
 const submitNew = async (
   order: SubmitOrder,
   last: StoredSubmission | null,
@@ -202,6 +207,8 @@ const submitNew = async (
     await submission.end({ batchJob: '', exitCode, code: 'E_BATCH', text: messageOf(error) });
     throw error;
   }
+  // The inputs have changed, but no master will run to record that in the ledger. Leave a marker,
+  // so that a downstream step can have it updated (`refreshUpstreamInputs`).
   if (!checked.isSameSelection) await submission.markUnlisted();
   const exitCode = checked.hasFailures ? 1 : 0;
   await submission.end({ batchJob: '', exitCode, code: '', text: 'nothing was left to run' });

@@ -104,6 +104,10 @@ export class DataStream {
     return this.isUsed && fd !== undefined && fstatSync(fd).isFile() ? fd : null;
   }
 
+  /**
+   * Runs a write operation, and records and throws its failure. A closed pipe only sets `isClosed`.
+   * After a failure, throws it again without running the operation.
+   */
   private async checked(operation: () => Promise<void>): Promise<void> {
     if (this.failure !== null) throw this.failure;
     try {
@@ -137,6 +141,7 @@ export const printRecord = async <T extends { readonly exitCode: number }>(
 export const printJsonDeferringFailure = (value: object): Promise<void> =>
   printJson(value).catch(recordWriteFailure);
 
+/** Writes to standard error, after clearing any progress line. Write errors are ignored. */
 export const printMessage = (text: string | Uint8Array): Promise<void> =>
   new Promise((resolve) => {
     if (typeof text === 'string' && text.endsWith('\n')) eraseReadingLine();
