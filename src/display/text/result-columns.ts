@@ -24,6 +24,7 @@ export interface BuiltInColumn {
   readonly name: string;
   /** The description in the help, shown in parentheses after the name. */
   readonly help?: string;
+  /** Returns the column's value for a row. `recordOf` reads the row's stored result record. */
   readonly value: (row: ItemResult, recordOf: (row: ItemResult) => Result | null) => Cell;
   /** The text in the terminal table, if it differs from `value`. */
   readonly shown?: (row: ItemResult) => string;
@@ -55,14 +56,16 @@ export interface BuiltInColumn {
 export const parameterOf = ({ parameters }: ItemResult, name: string): string | null =>
   parameters.find((each) => each.name === name)?.value ?? null;
 
+/** The keys of `ItemResult` whose values are numbers, or null if unknown. */
 type Figure = {
   [Key in keyof ItemResult]-?: ItemResult[Key] extends number | null ? Key : never;
 }[keyof ItemResult];
 type Cells = Pick<BuiltInColumn, 'value' | 'shown'>;
 
 /**
- * Defines the cells of a numeric column whose value may be unknown. The value is divided by `unit`,
- * for example by 1000 to convert milliseconds to seconds.
+ * Defines the cells of a numeric column whose value may be unknown. For `value`, the number is
+ * divided by `unit`, for example by 1000 to convert milliseconds to seconds. For the terminal
+ * table, `text` formats the undivided number.
  */
 const figure = (key: Figure, text: (figure: number) => string = String, unit = 1): Cells => ({
   value: ({ [key]: number }) => (number === null ? null : number / unit),
@@ -79,7 +82,8 @@ const ifNotUpToDate: ColumnVisibility = () => (row) => row.state !== undefined;
 
 /**
  * Shows a limit's column if an item exceeded the limit, or if any item was retried and the limit
- * differs between items.
+ * differs between items. `key` is the field that holds the limit, and `cause` is the failure cause
+ * of an item that exceeded it.
  */
 const ifLimitMatters =
   (key: Figure, cause: string): ColumnVisibility =>

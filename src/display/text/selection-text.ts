@@ -4,8 +4,9 @@ import { plural } from '../../base/strings/words.ts';
 import { compact } from '../../base/records/collections.ts';
 
 /**
- * Describes the items outside the current selection. `isIncomplete` means that the last run has not
- * finished listing its inputs, so it may still select these items.
+ * Describes the items outside the current selection: `setAside` counts the unfinished and failed
+ * ones, and `earlier` the done ones. `isIncomplete` means that the last run has not finished
+ * listing its inputs, so it may still select these items.
  */
 export const outsideLines = (
   { setAside = 0, earlier = 0 }: Pick<LedgerCounts, 'setAside' | 'earlier'>,

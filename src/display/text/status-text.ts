@@ -31,7 +31,7 @@ const STATES: Readonly<Record<Status['state'], string>> = {
   resumable: 'no master is working on it; repeat the original command to resume',
 };
 
-/** The headline omits "seen … ago" if the latest heartbeat is less than this many seconds old. */
+/** The headline omits "last heartbeat … ago" if that heartbeat is more recent than this. */
 const NOW_SECONDS = 1;
 
 const isStopping = ({ state, masters }: Status): boolean =>
@@ -208,7 +208,9 @@ const commandLines = ({ commandLine, command, moved }: Status): string[] => {
   ].map(printable);
 };
 
-/** Renders the full output of `status`, ending with a newline. */
+/**
+ * Renders the full output of `status`, ending with a newline. `columns` is the terminal's width.
+ */
 export const formatStatus = (status: Status, columns: number): string => {
   const { state, masters, proof, abort, failures } = status;
   const queue =

@@ -47,6 +47,7 @@ export const statusWithSteps = (given: Status, from: UpstreamStatus | null): Sta
   if (from === null) return given;
   const status = { ...given, from };
   if (status.state === 'running') return status;
+  // An upstream step will submit this job's batch jobs (`isDeferred`), so it counts as queued.
   if (status.allocations?.isDeferred === true && awaitedIn(from).length > 0)
     return { ...status, state: 'queued', exitCode: 0 };
   const isOpen = status.state === 'done' && from.problems.some(({ kind }) => kind === 'unfinished');
@@ -65,6 +66,13 @@ const EXPLAINED: readonly ReportedCause['cause'][] = [
   'queued',
 ];
 
+/**
+ * Adds the upstream steps to the diagnosis of `why`. `from` is null if the job has none, and
+ * `allocations` is null if it has no batch jobs.
+ *
+ * A problem in an upstream step becomes the main cause. Waiting for a step becomes the main cause
+ * only if the job is queued or waiting for inputs; otherwise, it is listed last.
+ */
 export const whyWithSteps = (
   why: Why,
   from: UpstreamStatus | null,

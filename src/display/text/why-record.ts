@@ -66,8 +66,10 @@ export const hangingRecord = (step: string, waitedMs: number): Why => ({
   ],
 });
 
+/** The causes that describe a parallel program, rather than the items of a job. */
 const GROUP_CAUSES = new Set(['deadlock', 'held-up-group', 'working-group', 'interrupted-group']);
 
+/** The parts of the last line of `why`: the item counts and the file system's read latency. */
 const figuresOf = ({ items: counts, readMs, causes }: Why): string[] => {
   const figures: string[] = [];
   if (counts?.items === 0 && GROUP_CAUSES.has(causes[0]?.cause ?? '')) return figures;

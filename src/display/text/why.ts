@@ -37,6 +37,10 @@ const seconds = (ms: number): string => duration(ms / 1000);
 const nameOf = ({ rank, host, pid }: MasterFacts): string =>
   `Master ${rank} on ${host} (pid ${pid})`;
 
+/**
+ * Says when other masters will take over a silent master's items. `backMs` is the time until then,
+ * or null if it is unknown.
+ */
 const whenReassigned = (backMs: number | null): string => {
   if (backMs === null) return 'when the master is presumed dead (--member-ttl)';
   return backMs === 0
@@ -59,6 +63,7 @@ const describeSilence = ({
   return [silence, lock, items].filter((part) => part !== '').join(' ');
 };
 
+/** Quotes a note: a problem that a master has recorded, such as a hanging file operation. */
 const describeNote = ({ rank, host, agoMs, text }: NoteFacts): string =>
   `master ${rank} on ${host} reported ${seconds(agoMs)} ago: ${text}`;
 
@@ -104,6 +109,10 @@ const command = (...words: readonly string[]): string =>
 const commandLine = (...words: readonly string[]): string =>
   `\n  ${shellWords(['flockstep', ...words])}\n`;
 
+/**
+ * Advice after a failed proof of the lock. `reported` is the failure message that a master
+ * recorded, and `dir` is the job's coordination directory.
+ */
 const proofRemedy = (
   { hosts, lock, evidence }: FailedProof,
   reported: string,
@@ -136,8 +145,8 @@ const proofRemedy = (
 };
 
 /**
- * The cause and remedy for a run that ended in failure. Returns null if the job only needs to be
- * resumed.
+ * The cause and remedy for a run that ended in failure. `code` and `said` are the error code and
+ * message that a master recorded. Returns null if the job only needs to be resumed.
  */
 const failureOf = (
   { code, said, failedProof, exception }: Of<'nobody-works'>,
@@ -171,6 +180,8 @@ const slowClientText = ({ clients, masters, areAll, deadlineMs }: Of<'slow-clien
     const before = beforeMs === null ? '' : `, previously ${beforeMs} ms`;
     return `${hostOf(rank)} (master ${rank}) ${ms} ms${before}`;
   });
+  // If all other clients appear slow (`areAll`), also suspect the host of master 0, which took the
+  // measurements.
   const hosts = [
     ...new Set([...clients.map(({ rank }) => rank), ...(areAll ? [0] : [])].map(hostOf)),
   ];
@@ -223,6 +234,10 @@ const workingRemedy = ({ group: { members } }: Of<'working-group'>): string => {
 
 type Describe<K extends WhyCause['kind']> = (cause: Of<K>, place: JobArguments) => CauseText;
 
+/**
+ * For each kind of cause, the function that describes it. The fields of the causes are documented
+ * in jobs/reader/rules/why.ts.
+ */
 const SENTENCES: { readonly [K in WhyCause['kind']]: Describe<K> } = {
   deadlock: (cause) => ({ text: groupText(cause.group), remedy: deadlockRemedy(cause) }),
   'held-up-group': (cause) => ({ text: groupText(cause.group), remedy: heldUpRemedy(cause) }),

@@ -41,6 +41,7 @@ export interface Commands {
    * contains any of them.
    */
   readonly withUserCommand?: typeof withUserCommand;
+  /** Runs the internal `executor` command, which serves a Python `Executor`. */
   readonly executor?: (words: readonly string[]) => Promise<number>;
 }
 

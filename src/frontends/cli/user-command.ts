@@ -40,6 +40,7 @@ export const withUserCommand = async (
     ...workdirWarnings(parsed),
   ];
   if (!startsRun(parsed)) return start(parsed, warnings);
+  // Leave a mark on this host that the job is starting, so that later pipeline steps can see it.
   const dir = coordinationPathOf(parsed.values, workingDirectory());
   return withStartMark(unlessFailing(() => realPathOf(dir)) ?? dir, () => start(parsed, warnings));
 };

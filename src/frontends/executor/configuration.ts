@@ -79,6 +79,9 @@ const isFlagOf = (command: string, flag: string): boolean =>
   COMMANDS.some(({ name, flags }) => name === command && flags.some((each) => each === flag));
 
 export class ExecutorConfiguration {
+  /**
+   * Whether the program passed `nodes=`, so that its calls run in batch jobs instead of locally.
+   */
   readonly hasNodes: boolean;
   /** The flag values that the program supplied, without the executor's overrides. */
   readonly values: FlagValues;

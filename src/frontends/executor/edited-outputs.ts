@@ -27,6 +27,10 @@ export class EditedOutputs {
   private unsaved: EditedOutput[] | null = null;
   /** The item keys of the calls that may have run since the last search for edited files. */
   private readonly started: string[] = [];
+  /**
+   * The total size of the backups of files that were not written by the calls about to run. It is
+   * limited to BACKUP_BYTES_MAX.
+   */
   private otherBytes = 0;
 
   constructor(output: string, files: PythonFiles) {
@@ -57,7 +61,10 @@ export class EditedOutputs {
     });
   }
 
-  /** Call this whenever there are no unfinished calls. */
+  /**
+   * Deletes or retains the backups, if any may have been made. Call this whenever there are no
+   * unfinished calls.
+   */
   async noteIdle(): Promise<void> {
     if (this.unsaved !== null) await this.settle();
   }

@@ -40,6 +40,10 @@ import { CALLS_AT_ONCE, PythonFiles } from '../../jobs/reader/states/python-file
  * are longer, because the ledger then has many shards, and each poll lists all of them.
  */
 const POLL = { local: { leastMs: 25, mostMs: 1_000 }, nodes: { leastMs: 500, mostMs: 5_000 } };
+/**
+ * How long an `abandon` request waits before it cancels its calls. If the program exits in the
+ * meantime, they are not cancelled (channel.ts).
+ */
 const ABANDON_DELAY_MS = 200;
 /**
  * Calls that reuse a stored result are added to the run's selection later, in one batch. This
@@ -62,7 +66,12 @@ class Session {
   private readonly calls: OpenCalls;
   private readonly edited: EditedOutputs;
   private readonly isResumed: boolean;
+  /**
+   * 'open' while the program may submit calls. After that, the request that ended the session:
+   * 'close' waits for unfinished calls, and 'leave' does not.
+   */
   private phase: 'open' | 'close' | 'leave' = 'open';
+  /** Becomes false `REUSE_FLUSH_MS_MAX` after 'leave', which ends the wait for reused calls. */
   private mayAwaitFlush = true;
   /**
    * Messages from the Python program that have not been handled yet, in order. They queue up
@@ -75,6 +84,7 @@ class Session {
    */
   private masterLedger: readonly ShardState[] = [];
   private failure: { readonly error: unknown } | null = null;
+  /** Resolved to end the wait between polls early, when there may be something to handle. */
   private news = deferred();
   private newsAtMs = 0;
   private readonly events: RunnerEvents = {
@@ -107,6 +117,10 @@ class Session {
     this.calls = new OpenCalls(line, channel, this.requests, { states, selection });
   }
 
+  /**
+   * Serves the program until the session ends. `inherited` holds the keys of earlier scripts' calls
+   * that batch jobs may still run.
+   */
   async run(inherited: readonly string[]): Promise<void> {
     const { runner, calls, channel } = this;
     try {

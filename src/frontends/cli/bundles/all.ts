@@ -62,4 +62,5 @@ const ALL = { perform, withUserCommand, executor };
 export const runCommand = (words: readonly string[], output: Streams): Promise<number> =>
   runAmong(ALL, words, output);
 
+/** The bundle's main function, which start.ts calls. It runs a command line and exits. */
 export const answer = createMain(ALL);

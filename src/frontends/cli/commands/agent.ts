@@ -49,11 +49,9 @@ import { extraMemberNotice } from '../../../library/agent/extra-member.ts';
 import { outages } from '../../../host/fs/hangs/outages.ts';
 import { reconnectMsOf, ridesOutOutages } from '../../../coordinator/members/outage-policy.ts';
 
-/**
- * Input is paused when unread output exceeds the first limit. Informational events are dropped when
- * it exceeds the second.
- */
+/** Input is paused while the output that the program has not read exceeds this size. */
 const BACKLOG_BYTES_MAX = 1024 * 1024;
+/** Informational events are dropped while the unread output exceeds this size. */
 const EVENT_BACKLOG_BYTES_MAX = 64 * 1024;
 /** After the program disconnects, the agent has the shutdown grace plus this margin to exit. */
 const GONE_MARGIN_MS = 10_000;
@@ -101,6 +99,7 @@ class Output {
  * enough, because a forked child may keep the pipes open.
  */
 class Program {
+  /** The parent process ID when `watch` was called, or null before that. */
   private parent: number | null = null;
   private signalledAtMs = Number.NEGATIVE_INFINITY;
 
@@ -121,9 +120,10 @@ class Program {
   }
 
   /**
-   * Returns the program's CPU time and whether it is stopped. `pid` is searched for among the
-   * agent's ancestors, because a wrapper may sit between the two. Falls back to the parent if it is
-   * not found, as can happen with a container's PID namespace.
+   * Returns the CPU time of the program, whose process ID is `pid`, and whether it is stopped.
+   * `pid` is searched for among the agent's ancestors, because a wrapper may sit between the two.
+   * Falls back to the parent if it is not found, as can happen with a container's PID namespace.
+   * Returns null before `watch` is called, and once the parent has exited.
    */
   use(pid = process.ppid): ProcessUse | null {
     if (this.parent !== process.ppid) return null;
@@ -150,7 +150,10 @@ class Program {
   }
 }
 
-/** Feeds input lines to the agent, with backpressure. */
+/**
+ * Feeds input lines to the agent, with backpressure. Calls `gone` when the input ends, and `died`
+ * when the parent process exits or the output can no longer be written.
+ */
 const readLines = (
   agent: Agent,
   output: Output,
@@ -177,6 +180,10 @@ const readLines = (
   output.onFailure = died;
 };
 
+/**
+ * Returns the function with which the agent runs its master. That function opens the job's
+ * directories, runs the master until it ends, and then flushes the master's metrics and logs.
+ */
 const openAndRun = (
   settings: Settings,
   log: typeof silentLog,
@@ -227,6 +234,10 @@ const exitUnlessLeftInTime = (options: Settings['master']): NodeJS.Timeout => {
   return timer;
 };
 
+/**
+ * Schedules a forced exit after the program has died. Unlike the shutdown deadline, this one is not
+ * extended during a file server outage.
+ */
 const exitAsOrphan = ({ memberTtlMs }: Settings['master']): void => {
   const withinMs = callDeadlineMs(memberTtlMs);
   // The watchdog thread kills the process if the event loop is too busy to run the timer below.

@@ -10,6 +10,7 @@ import type { Parsed } from '../../../library/options/parse.ts';
 import { listenForStopRequests } from '../../terminal/stop-requests.ts';
 import { streams } from '../../terminal/streams.ts';
 
+/** The default of --probe-timeout: how long the probes may run without reporting anything. */
 const SILENCE_MS_DEFAULT = 20_000;
 
 export const doctor = async ({ operands: [dir = ''], values }: Parsed): Promise<number> => {

@@ -43,6 +43,7 @@ interface Options {
   readonly onMinimized: (bug: Bug, minimization: Minimization) => Promise<void>;
 }
 
+/** Why a bug in each of these states cannot be minimized. */
 const NOT_OPEN: Partial<Record<ListedBug['state'], string>> = {
   hang: 'hangs have no stack trace, so a smaller input cannot be checked for the same bug',
   unreproduced: 'the crash cannot be reproduced',
@@ -63,6 +64,11 @@ const requireBuild = (build: CoverageBuild | null): CoverageBuild => {
   return build;
 };
 
+/**
+ * Minimizes one bug's input, and stores the result in the output directory if it is smaller than
+ * the smallest input that the exploration found. It starts from an earlier minimized input if there
+ * is one, and falls back to the original if that no longer reproduces the bug.
+ */
 const minimizeOne = async (
   bug: Bug,
   output: string,

@@ -61,6 +61,7 @@ const bugNamed = (typed: string, bugs: readonly Bug[], { output }: ResultsDirs):
   return found[0] ?? refuseUsage(`the job in ${output} has no bug ${JSON.stringify(typed)}`);
 };
 
+/** Derives advice about an open bug from its crash report. Returns undefined if there is none. */
 const hintFor = (bug: Bug, output: string, build: CoverageBuild | null): string | undefined => {
   if (build === null || bugStateOf(bug) !== 'open') return undefined;
   const { traits } = invocationOf(build, bug.smallest.isOfSanitizerBuild);

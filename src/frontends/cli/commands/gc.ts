@@ -42,6 +42,8 @@ const collectWithoutRoom = async (
 ): Promise<Collection> => {
   const { store: _, ...plain } = options;
   const swept = await collectGarbage(ports, { ...plain, retire: false });
+  // If there is a job and none of its masters is alive, also remove the files that it can do
+  // without.
   if (swept.live === 0 && swept.epoch !== '') await makeRoom(ports, swept.epoch, options.retire);
   return collectGarbage(ports, options).catch((error: unknown) => {
     if (!lacksSpace(error)) throw error;

@@ -72,6 +72,7 @@ const readFileAt = (path: string): Uint8Array | Inspection | string => {
 
 const CHUNK_BYTES = 64 * 1024;
 
+/** Like `readFileAt`, but for standard input. */
 const readStandardInput = (): Uint8Array | Inspection | string => {
   const chunks: Buffer[] = [];
   let total = 0;

@@ -26,17 +26,21 @@ import { namedDirs } from '../job-dirs.ts';
 import { printRecord } from '../../terminal/output.ts';
 import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 
+/** The maximum number of leases in the JSON output. */
 const LEASES_MAX = 100_000;
+/** The maximum number of leases in the text output. */
 const LEASES_SHOWN = 200;
 
 type Lease = Leases['leases'][number];
 type Holder = Pick<MemberLiveness, 'lifecycle' | 'alive'>;
+/** Lease holders by incarnation, the unique ID under which a master joined the run. */
 type Holders = ReadonlyMap<string, Holder>;
 
 interface Request {
   readonly action: 'list' | 'release';
   readonly dir: string;
   readonly item: string | undefined;
+  /** The rank given with --master. */
   readonly master: number | undefined;
   readonly isDry: boolean;
 }
@@ -124,6 +128,10 @@ const readHolders = async (job: JobReader, held: readonly HeldLease[]): Promise<
   return found;
 };
 
+/**
+ * Builds the output record of each lease. `outcomes` has the same order as `held`, and is empty for
+ * `leases list`.
+ */
 const leasesOf = async (
   job: JobReader,
   held: readonly HeldLease[],
@@ -227,6 +235,8 @@ export const leases = async (parsed: Parsed): Promise<number> => {
     : isDry
       ? held.map(predictedOutcome)
       : await releaseLeases(job, held);
+  // `list` fails if the specified item or master has no lease. `release` fails if any lease was not
+  // released.
   const isAnswered = isList
     ? held.length > 0 || (request.item === undefined && request.master === undefined)
     : isDry || outcomes.every((outcome) => outcome === 'released');

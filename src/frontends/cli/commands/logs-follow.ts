@@ -76,7 +76,8 @@ export class ItemFollower {
 
   /**
    * Finds the item to follow, repeating `search` while the masters may still add the item or queue
-   * it to run again. Returns null if there is nothing to follow.
+   * it to run again. `search` resolves to the key of the matching item, if any. Returns null if
+   * there is nothing to follow.
    */
   async find(search: (epoch: string) => Promise<string | undefined>): Promise<FollowedItem | null> {
     const { directory } = this.job;
@@ -122,6 +123,10 @@ export class ItemFollower {
     return found.some(({ state }) => state.status === 'waiting') ? 'waiting' : 'other';
   }
 
+  /**
+   * Yields the item's log entries as they are written, until the item finishes, leaves the
+   * selection, or has no master to run it. Then sets `exitCode` and `remark`.
+   */
   async *entries({ epoch, item }: FollowedItem): AsyncIterable<FollowedEntry> {
     const ports = portsOf(this.job.directory);
     const attempts = new AttemptFollower(join(this.dirs.dir, layout.logs(epoch)), item);

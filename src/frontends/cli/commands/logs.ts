@@ -51,6 +51,7 @@ import { readListing } from '../../../jobs/reader/results/results.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 import { listSortedNames } from '../../../host/fs/read.ts';
 
+/** The log entry that ends an attempt, with the two facts that `withLeftovers` adds. */
 type End = Extract<LogEntry, { kind: 'end' }> & {
   readonly leftoversKilled?: true;
   readonly cause?: string;
@@ -150,7 +151,9 @@ const heading = ({ item, name, token, startedAt, host, isContinued }: Head): str
 };
 
 interface Found {
+  /** The keys of the items whose output was printed. */
   readonly items: ReadonlySet<string>;
+  /** The number of damaged log lines that were skipped. */
   readonly damaged: number;
   /**
    * The number of incomplete streams. Set only for JSON, because text output reports them inline.
@@ -286,8 +289,8 @@ async function* withLeftovers(entries: Iterable<LogEntry>, job: Job): AsyncItera
 }
 
 /**
- * Returns null if the ledger cannot be read. This is not an error, because the logs are useful
- * without it.
+ * Reads the state of each ledger shard. Returns null if the ledger cannot be read. This is not an
+ * error, because the logs are useful without it.
  */
 const statesIfReadable = async ({ directory, epoch }: Job): Promise<Job['states']> => {
   try {
@@ -299,9 +302,10 @@ const statesIfReadable = async ({ directory, epoch }: Job): Promise<Job['states'
 };
 
 interface Job {
+  /** The coordination directory. */
   readonly directory: string;
   readonly epoch: string;
-  /** Null until a query needs the ledger, or if it cannot be read. */
+  /** The state of each ledger shard. Null until a query needs it, or if it cannot be read. */
   states: readonly ShardState[] | null;
   readonly logs: IndexedLogs;
   /** Null if the output directory is unknown. */
@@ -373,6 +377,10 @@ const findByResult = async (
 const hasFailed = (known: Searchable & { phase?: string; status?: string }): boolean =>
   (known.phase ?? known.status) === 'failed';
 
+/**
+ * Finds the log entries of the item that `query` identifies by its name, ID, position or input
+ * path. Throws E_USAGE if the query is ambiguous.
+ */
 const queryItem = async (job: Job, query: string): Promise<LogQuery> => {
   const open = job.states === null ? [] : findItems(job.states, query);
   const selection = job.states?.[0]?.selection ?? 0;
@@ -456,6 +464,7 @@ const queryQueued = async (
       : null;
   const options = { output: output ?? dir, dir, lastLines: false, unfinished: true };
   const found = findResults((await queued.listing(options)).rows(), query);
+  // A submitted item that is not yet in the ledger has an empty key.
   if (queued.job !== null && !found.some(({ item }) => item === '')) return null;
   const quoted = JSON.stringify(printable(query));
   const rest =
@@ -464,8 +473,8 @@ const queryQueued = async (
 };
 
 /**
- * Resolves to the exit status, or to null if the query does not identify a single item that can be
- * followed.
+ * Implements --follow. Resolves to the exit status, or to null if the query does not identify a
+ * single item that can be followed.
  */
 const follow = async (dirs: JobDirs, query: string): Promise<number | null> => {
   const { dir: directory, output } = dirs;

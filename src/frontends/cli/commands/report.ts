@@ -45,7 +45,9 @@ const STATES: Readonly<Record<JobState['phase'], ReportFacts['state']>> = {
 };
 
 type Facts = Omit<ReportFacts, 'madeAt' | 'place'> & {
+  /** Messages about outdated and lost results. */
   readonly outdated?: readonly string[];
+  /** The bugs and statistics of an exploration. Absent for other jobs. */
   readonly found?: Pick<BugFacts, 'bugs' | 'campaign'>;
 };
 
@@ -77,6 +79,8 @@ const readFacts = async (options: ListOptions): Promise<Facts> => {
     fields: true,
     onTransaction: (each) => history.apply(each),
   });
+  // Check for outdated results only while no master is running. The plan compares the stored
+  // results with the current files.
   const isIdle = job?.hasLedger() === true && state?.phase !== 'running';
   const plan = isIdle ? await new PlanReader().read(job, options.output) : null;
   const listing = plan === null ? stored : listingWithPlan(stored, plan);

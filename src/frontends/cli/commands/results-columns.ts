@@ -39,7 +39,11 @@ const FIELDS_NAMED_MAX = 50;
 export const builtInNamed = (word: string): BuiltInColumn | undefined =>
   BUILT_IN_COLUMNS.find(({ name }) => word === name || word === `(${name})`);
 
-/** Determines which optional data must be read to fill the columns that `--columns` names. */
+/**
+ * Determines which optional data must be read to fill the columns in `wanted`, the value of
+ * `--columns`. Any name may refer to a JSON field, unless a built-in column always keeps that name.
+ * The fields are parsed from the last lines, so they need those too.
+ */
 export const readingFor = (wanted: string | undefined): { fields: boolean; lastLines: boolean } => {
   const named = wanted?.split(',').map(builtInNamed);
   const fields = named?.some((column) => column?.keepsName !== true) ?? false;
@@ -50,10 +54,12 @@ export const readingFor = (wanted: string | undefined): { fields: boolean; lastL
 interface Request {
   /** The value of `--columns`. */
   readonly wanted: string | undefined;
+  /** True for the terminal table and tab-separated lines, and false for CSV and JSON Lines. */
   readonly isForPeople: boolean;
   /** All rows, if they are shown in a terminal. */
   readonly terminalRows?: Iterable<ItemResult>;
   readonly recordOf: (result: ItemResult) => Result | null;
+  /** The names of the JSON fields found in the items' last lines. */
   readonly fieldNames?: readonly string[];
   /** Whether to append all fields that are not already selected. */
   readonly hasAllFields?: boolean;

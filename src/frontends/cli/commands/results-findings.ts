@@ -45,7 +45,10 @@ const columnsIn = (output: string): ResultColumn<FindingInput>[] => [
   },
 ];
 
-/** Returns null if the job is queued and no master has started. */
+/**
+ * Opens an exploration for reading, and throws if the job is not one. Returns null if the job is
+ * queued and no master has started.
+ */
 export const openExplorationReader = async ({
   output,
   dir,

@@ -42,7 +42,9 @@ const OTHER_FORMS = [
  */
 const BATCH_BYTES = 64 * 1024 * 1024;
 const ROW_BYTES = 1024;
+/** The maximum number of rows that are read ahead of printing. */
 const ROWS_AHEAD = 256;
+/** This much output counts as one more row towards `ROWS_AHEAD`. */
 const LONG_OUTPUT_BYTES = 64 * 1024;
 
 /**
@@ -78,6 +80,10 @@ const loggedBytesOf = (row: ItemResult): number =>
 const weightOf = ({ stdoutBytes, stderrBytes }: ItemResult): number =>
   1 + ((stdoutBytes ?? 0) + (stderrBytes ?? 0)) / LONG_OUTPUT_BYTES;
 
+/**
+ * Wraps a stream that is held in memory. `bytes` is its original size, which exceeds that of
+ * `stored` if it was truncated.
+ */
 const inMemory = (stored: Buffer, bytes = stored.length): ItemOutput['stdout'] => ({
   bytes,
   base64: stored.toString('base64'),

@@ -57,7 +57,11 @@ export const tableFormat = <Row extends PrintableRow>(
   };
 };
 
-/** Yields exactly one line per item, even if its values contain newlines or tabs. */
+/**
+ * Formats rows as tab-separated lines. Each item takes exactly one line, even if its values contain
+ * newlines or tabs. An empty `last` cell shows why the item failed, and any cell that is still
+ * empty shows "-".
+ */
 export const linesFormat = <Row extends PrintableRow>(
   columns: readonly ResultColumn<Row>[],
 ): RowFormat<Row> => {

@@ -66,8 +66,8 @@ const choose = (listing: ResultListing, values: FlagValues, keepsNames = false):
 const wantsOnlyFailed = ({ failed, done }: FlagValues): boolean => failed === true && done !== true;
 
 /**
- * Counts the rows that satisfy `counts`. The samples include a row of every kind that callers
- * count, so the full scan is skipped if none of them matches.
+ * Counts the rows that satisfy `counts`. The samples include a row of every kind that this file
+ * counts, so the full scan is skipped if none of them matches.
  */
 const countOf = ({ rows, samples }: Chosen, counts: (row: ItemResult) => boolean): number => {
   let count = 0;
@@ -169,6 +169,10 @@ const reportUnfinished = async (listing: ResultListing, job: JobReader | null): 
   await printNotice(`the job is unfinished: ${why}`);
 };
 
+/**
+ * Whether an export may remove the previously exported files of items that are no longer current.
+ * If the last run may have omitted items that the user still wants, warns and returns false.
+ */
 const mayPrune = async (job: JobReader | null): Promise<boolean> => {
   const why = job === null ? null : await whyItemsAreMissing(job);
   if (why !== null)
@@ -188,6 +192,10 @@ const reportQueued = async (queued: QueuedJob, shown: Chosen | null): Promise<vo
   await printNotice(`${NO_MASTER_STARTED}: ${plural(pending, 'item')} waiting${rest}`);
 };
 
+/**
+ * Warns if the user asked for JSON fields, with --fields or --columns, and those of some items
+ * could not be read.
+ */
 const warnOfUnreadFields = (
   found: Chosen,
   records: ResultRecords,

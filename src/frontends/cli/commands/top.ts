@@ -21,9 +21,11 @@ import { printMessage, printNotice } from '../../terminal/output.ts';
 import { printStatus } from './status.ts';
 import { deferred } from '../../../base/async/queues.ts';
 
+/** The screen that shows the output of the selected row's item. */
 interface Output {
   readonly entry: SelectableRow;
   readonly lines: readonly string[];
+  /** The scroll position: the number of lines below the last visible one. */
   readonly below: number;
 }
 
@@ -37,12 +39,14 @@ class Top {
   private status: Status | null = null;
   private updatedAtMs = performance.now();
   private sort: JobScreen['sort'] = 'host';
+  /** The key of the selected row, or '' if none is selected. */
   private chosen = '';
   private isHelp = false;
   /** The item to cancel if the user confirms. */
   private toCancel: string | null = null;
   /** A prompt or the outcome of a request, shown until the next key press. */
   private notice = '';
+  /** The value of --cluster-key, which is passed on to requests. */
   private readonly keyFile: string | undefined;
   private output: Output | null = null;
   private stopFollowing: (() => void) | null = null;

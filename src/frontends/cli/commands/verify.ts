@@ -25,9 +25,15 @@ import { outputLayout } from '../../../base/records/output-layout.ts';
 import { replacedItems } from '../../../jobs/gc/replaced.ts';
 import { remakeAdvice } from '../../../jobs/reader/states/suggested-commands.ts';
 
+/**
+ * The maximum number of findings in the JSON output. Here, a finding is a problem that the audit
+ * found, not a crash in an exploration.
+ */
 const FINDINGS_MAX = 10_000;
+/** The maximum number of findings in the text output. */
 const FINDINGS_SHOWN = 100;
 
+/** An audit, with the number of stored files that --contents checked. */
 type CountedAudit = Audit & Pick<Verification, 'contents'>;
 
 const recordOf = (audit: CountedAudit): Verification => {
@@ -77,6 +83,10 @@ const textOf = (record: Verification, roots: Readonly<Record<string, string>>): 
   ].join('\n');
 };
 
+/**
+ * Labels each finding with the directory that its path is relative to: the coordination directory
+ * ('dir') or the output directory.
+ */
 const below = (root: 'dir' | 'output', findings: readonly InspectionFinding[]): Audit['findings'] =>
   findings.map((finding) => ({ root, ...finding }));
 

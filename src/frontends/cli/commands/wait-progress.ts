@@ -25,6 +25,10 @@ export const countsText = (status: Status): string => {
   return `${done + committing} done, ${failed} failed, ${formatRemainingCount(pending + leased, status.incomplete)}`;
 };
 
+/**
+ * Builds the progress line, `text`. `facts` is the same information without the rate and the time
+ * left, which change constantly. It is compared to decide whether there is any progress to print.
+ */
 const lineOf = (status: Status): { readonly facts: string; readonly text: string } => {
   const { allocations, epoch, state } = status;
   const nodes = allocations === undefined ? [] : [`nodes: ${allocationsText(allocations)}`];

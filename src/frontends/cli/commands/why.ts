@@ -44,6 +44,10 @@ const NOTICE_MS = 2_000;
 const RANK_LINES_MAX = 20;
 const LINE_CHARACTERS_MAX = 180;
 
+/**
+ * A line from the child to the parent. 'doing' announces a stage of the diagnosis, 'beat' shows
+ * that the child is alive, and 'answer' or 'error' ends the exchange.
+ */
 type ChildMessage =
   | { readonly kind: 'doing'; readonly what: string }
   | { readonly kind: 'beat' }
@@ -75,7 +79,7 @@ const diagnose = async (parsed: Parsed, doing: (what: string) => void): Promise<
   return whyWithSteps(record, await readEarlierSteps(directory), allocations);
 };
 
-/** Runs in the child process. */
+/** Runs the diagnosis in the child process, and reports to the parent on standard output. */
 const gatherForParent = async (parsed: Parsed): Promise<number> => {
   const send = (line: ChildMessage): void => void writeSync(1, `${JSON.stringify(line)}\n`);
   const beat = setInterval(() => send({ kind: 'beat' }), BEAT_MS);
@@ -143,6 +147,8 @@ const indentedLines = (lines: readonly string[]): string => {
  */
 export const whyWithRanks = (why: Why, records: readonly MpiRanks[]): Why => {
   if (records.length === 0) return why;
+  // In a record with `hasFailed`, the first line describes the failure. All other lines describe
+  // ranks.
   const failure = records.find(({ hasFailed }) => hasFailed)?.lines[0];
   const ranks = indentedLines(
     records.flatMap(({ hasFailed, lines }) => lines.slice(Number(hasFailed))),

@@ -15,6 +15,7 @@ const pathsOf = (placeholder: string): Completions => {
   return /\bDIR2?\b/.test(placeholder) ? 'directories' : 'nothing';
 };
 
+/** The completions for a flag's value, or null if the flag takes no value. */
 const flagCompletions = (name: FlagName): Completions | null => {
   const { value }: FlagSpec = FLAGS[name];
   return value === null ? null : (value.words ?? pathsOf(value.placeholder));
