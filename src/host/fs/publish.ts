@@ -86,7 +86,10 @@ export interface CreateOnceRequest {
    * readers may already have acted on it.
    */
   readonly staysIfWhole?: boolean;
-  /** See `NewFileOptions`. */
+  /**
+   * True if this process is creating or removing other files concurrently. Blocking calls are then
+   * avoided on a network file system, where their delays would add up and stall the event loop.
+   */
   readonly overlaps?: boolean;
   /** The maximum size to read back if another writer created the file. */
   readonly maxBytes?: number;
@@ -131,6 +134,8 @@ const verify = async (
     });
     if (found !== null) {
       if (Buffer.compare(found, bytes) === 0) return { outcome: 'created' };
+      // A linked file is complete from the start. A file created directly may still be growing, so
+      // it must read the same twice in a row.
       const stable = viaLink || (prior !== null && Buffer.compare(prior, found) === 0);
       if (seemsComplete(found, bytes) && stable) return { outcome: 'exists', bytes: found };
     }

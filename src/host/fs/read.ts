@@ -27,6 +27,7 @@ import { isOfFileSystem } from '../../base/errors/file-failure.ts';
 // With O_NONBLOCK, opening a FIFO cannot hang the master. Regular files ignore the flag, except
 // that an NFS delegation held by another client causes EAGAIN, which openForReading handles.
 export const READ_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK;
+/** Like `READ_FLAGS`, but follows a symbolic link. */
 export const FOLLOWING_FLAGS = constants.O_RDONLY | constants.O_NONBLOCK;
 const BLOCKING_FLAGS = constants.O_RDONLY | constants.O_NOFOLLOW;
 
@@ -41,6 +42,7 @@ const IRREGULAR_ERRNOS: ReadonlySet<string> = new Set([
   'EISDIR',
 ]);
 
+/** Whether the error means that there is no file to read, or that its NFS handle went stale. */
 export const isAbsent = (error: unknown): boolean => ABSENT_ERRNOS.has(errnoOf(error) ?? '');
 
 /** Whether the error means that the file to be removed or renamed no longer exists. */
@@ -271,7 +273,10 @@ export const readRegularFile = (
 ): Uint8Array | null =>
   withOpenFile(path, (descriptor) => readToEnd(descriptor, path, maxBytes, known));
 
-/** Like `withOpenFile`, but runs in the thread pool. */
+/**
+ * Like `withOpenFile`, but uses `calls`, which run in the thread pool. Passes the file's size to
+ * `read`.
+ */
 const withPooledFile = async (
   calls: FileCalls,
   path: string,
@@ -345,7 +350,10 @@ export const readFilePartWith = async (
 /** These errnos mean that the name exists but cannot be read as a file by this user. */
 const REFUSED_ERRNOS: ReadonlySet<string> = new Set(['EACCES', 'EPERM', ...IRREGULAR_ERRNOS]);
 
-/** Reads a path that may hold any kind of file. Checks its type and size first. */
+/**
+ * Reads a path that may hold any kind of file. Unlike `readRegularFile`, it does not throw for a
+ * file that is too large (kind 'too-large'), or that is irregular or forbidden (kind 'odd').
+ */
 export const examineFile = (path: string, maxBytes: number): FileReading => {
   let descriptor: number;
   try {
@@ -401,6 +409,6 @@ export const refreshNames = (directory: string | Buffer): void => {
   unlessFailing(() => readdirSync(directory));
 };
 
-/** Like `refreshNames`. It blocks only on a local disk. */
+/** Like `refreshNames`, but uses the thread pool unless the file system is local. */
 export const refreshNamesAsync = (directory: string | Buffer): Promise<unknown> =>
   callsFor(directory).readdir(directory).catch(ignoreFailure);

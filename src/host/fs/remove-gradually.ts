@@ -66,6 +66,10 @@ export class TreeRemoval {
   readonly #expected = new Map<FilePath, Set<string>>();
   #failures = 0;
 
+  /**
+   * `expected` lists the full paths of the files that the tree probably contains. It is only a
+   * hint: other files are removed too.
+   */
   constructor(root: FilePath, observer: RemovalObserver, expected: readonly string[] = []) {
     for (const leaf of expected)
       for (let path = leaf; path.length > root.length; path = dirname(path)) {

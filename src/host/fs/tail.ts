@@ -5,7 +5,7 @@ import { callsFor } from './file-calls.ts';
 import { readFilePartWith } from './read.ts';
 import { withFileSync } from './descriptors.ts';
 
-/** The first `bytesMax` bytes. Node's errors are passed on. */
+/** Returns the first `bytesMax` bytes of a file. System errors are thrown unwrapped. */
 export const readHead = (
   path: string | Buffer,
   bytesMax: number,
@@ -16,6 +16,10 @@ export const readHead = (
     return bytes.subarray(0, readSync(descriptor, bytes, 0, bytesMax, 0));
   });
 
+/**
+ * Splits `part`, which was read at `offset`, into lines. Drops an unterminated last line, and also
+ * the first line unless the part starts the file, because it may have been cut.
+ */
 const completeLines = (part: Uint8Array, offset: number): string[] =>
   Buffer.from(part)
     .toString()
@@ -40,7 +44,10 @@ export const lastLinesOf = (path: string, bytesMax: number): string[] => {
   }
 };
 
-/** Like `lastLinesOf` for a file of known size. Null if it is absent. It blocks only on a local disk. */
+/**
+ * Like `lastLinesOf`, for a file of known size. Returns null if the file is absent. Uses the thread
+ * pool unless the file system is local.
+ */
 export const readLastLines = async (
   path: string,
   size: number,

@@ -112,6 +112,7 @@ export const replaceFile = (path: string | Buffer, bytes: Uint8Array): Promise<v
 export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void> =>
   replaceBy(path, async (temporary) => {
     const old = await stat(path).catch(onFailure(null));
+    // Create an empty file to learn the mode and group that a new file gets in this directory.
     const usual = await closeAfter(await openAsync(temporary, 'wx'), (descriptor) =>
       fstatAsync(descriptor),
     );
@@ -126,8 +127,9 @@ export const replaceRestricted = (path: string, bytes: Uint8Array): Promise<void
   });
 
 /**
- * Appends `lines` to a regular file, after `header` if it is empty. After a failure the file is cut back to
- * its previous size, so that it does not end in half a line. The caller must be the only writer.
+ * Appends `lines` to a regular file, writing `header` first if the file is empty. After a failure,
+ * the file is truncated to its previous size, so that it does not end in half a line. The caller
+ * must be the only writer.
  */
 export const appendLines = (path: string, header: string, lines: string): Promise<void> =>
   withFile(path, 'a', async (descriptor) => {

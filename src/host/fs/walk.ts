@@ -19,7 +19,10 @@ export interface WalkEntry extends TreeEntry {
 }
 
 export interface WalkOptions {
-  /** Called for every name. Returning false omits the name and everything below it. */
+  /**
+   * Called for every entry, with its path relative to the root (`name`) and the last component of
+   * that path (`leaf`). Returning false omits the entry and everything below it.
+   */
   readonly admit?: (name: string, leaf: string, isDirectory: boolean) => boolean;
   /** With more entries than this, including directories, the walk stops and returns null. */
   readonly entriesMax?: number;
@@ -30,7 +33,9 @@ export interface WalkOptions {
 }
 
 export interface WalkDirectory {
+  /** The path relative to the root of the walk, or '' for the root itself. */
   readonly name: string;
+  /** The path to pass to system calls. It is a Buffer if it is not valid UTF-8. */
   readonly path: string | Buffer;
 }
 
@@ -86,6 +91,10 @@ export const walkTree = async (
   return isWhole ? entries.sort(byName) : null;
 };
 
+/**
+ * Lists a directory. If a subdirectory cannot be listed, returns a single entry that represents it
+ * in the result. Throws if the root cannot be listed.
+ */
 const listDirectory = async ({ name, path }: WalkDirectory): Promise<ListedEntry[] | WalkEntry> => {
   try {
     return await listEntries(path);

@@ -130,12 +130,18 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   private readonly settings: CorpusOptions;
   private readonly inputs: Inputs;
   private readonly values: Values | null;
+  /** Combines each input file with each of the values. Null unless the job has both. */
   private readonly product: MultipliedFiles | null;
+  /** Detects items whose `--makes` paths collide. Null if those paths have no placeholders. */
   private readonly owners: PathOwners | null;
   private readonly outputRecords: OutputRecords;
   private readonly catalog: SourceCatalog;
   private readonly submittedInputs: DurableContents;
+  /** The number of the run's selection, as given to `enterJob`. */
   private selection = 0;
+  /**
+   * Adds upstream results (`--from`) and shared inputs (`--with`) to the items, if there are any.
+   */
   private step: EnteredStep | undefined;
 
   constructor(options: CorpusOptions) {
@@ -228,10 +234,13 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     const isOnlyValues = values !== null && this.product === null && this.step === undefined;
     if (!isOnlyValues || share.rank !== 0 || this.hasSpentPipe)
       return withStoredOrder(scan(share), share, job);
+    // The settings on which the check for colliding `--makes` paths depends. If they change, the
+    // scan must be repeated even for the same list.
     const checks = this.owners && [declared, outputs?.cleans, process.cwd()];
     return scanList({ values, checks, scan }, share, job);
   }
 
+  /** True if the inputs come from a pipe that this master consumed before it was restarted. */
   private get hasSpentPipe(): boolean {
     const { skipsPipes = false, watch = false } = this.settings;
     return skipsPipes && !watch && this.sources() === null;
@@ -254,6 +263,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
   }
 
   async open(item: OpenedItem): Promise<OpenedContent> {
+    // An adopted input is an output file of another item, so it is read from the stored results.
     if (item.adopted)
       return openStored(`${this.settings.output}/${outputLayout.file(item.id)}`, item.id);
     const opened = await openFile(this.inputs, item);
@@ -261,6 +271,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return { changed: await this.step.withKey(opened.changed) };
   }
 
+  /** Prepares the upstream results and shared inputs that one attempt reads. */
   async layOut(
     { item, token, from }: Pick<Lease, 'item' | 'token' | 'from'>,
     isOver: () => boolean,
@@ -285,6 +296,7 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return copy;
   }
 
+  /** Prepares the item's `--makes` paths (its declared outputs) for an attempt. */
   async prepareDeclared(
     attempt: StartingAttempt,
     conflictOf?: ConflictOf,
@@ -316,12 +328,14 @@ export class RealCorpus extends ResultStore implements CorpusPort {
     return this.inputs.opened.hasChanged(opened);
   }
 
+  /** Stores a durable copy of an input that was submitted while the job runs. */
   keep(
     content: { readonly path: string } | { readonly bytes: Uint8Array },
   ): Promise<StoreInputOutcome> {
     return this.submittedInputs.keep(content, this.settings.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT);
   }
 
+  /** Describes the shortage of space in the output directory, or returns '' if there is none. */
   async lacksRoom(wantedBytes?: number): Promise<string> {
     return findSpaceShortage(this.settings.output, wantedBytes) ?? '';
   }

@@ -17,6 +17,10 @@ import { closeQuietly, isGone } from '../read.ts';
 /** With this many files awaiting removal, the next write fails. */
 const REMOVAL_BACKLOG_MAX = 256;
 
+/**
+ * Creates the directory `path`, and returns a writer that adds frames to it. If `syncMode` returns
+ * 'before', a frame is synced before its write returns. Otherwise it is not synced.
+ */
 export const createFrameFiles = (path: string, syncMode: () => SyncMode): TrailWriter => {
   try {
     mkdirSync(path, { mode: DIRECTORY_MODE });

@@ -22,7 +22,8 @@ export class HeldDirectory {
 
   /**
    * Reads a file through the open directory. Returns null on any failure. The caller then retries
-   * by path, so that an error message shows the real path.
+   * by path, so that an error message shows the real path. `known` is the file's previous content,
+   * which is returned itself if nothing has changed.
    */
   read(name: string, maxBytes: number, known?: Uint8Array | null): Uint8Array | null {
     if (this.#descriptor === null) return null;

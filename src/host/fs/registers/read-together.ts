@@ -17,9 +17,11 @@ const GROWTH_BYTES = 256;
 
 interface Wanted {
   readonly path: SharedPath;
+  /** The file's previous content, if any. It sizes the buffer, and is reused if unchanged. */
   readonly known: Uint8Array | null;
 }
 
+/** Returns null if the file is empty, or if it fills the buffer and so may be incomplete. */
 const readOne = async (hostPath: string, known: Uint8Array | null): Promise<Uint8Array | null> => {
   const file = await open(hostPath, READ_FLAGS);
   try {
@@ -34,7 +36,10 @@ const readOne = async (hostPath: string, known: Uint8Array | null): Promise<Uint
   }
 };
 
-/** Returns the contents by path, omitting files that are unreadable, empty or too large. */
+/**
+ * Returns the contents by path. Omits files that are unreadable, empty or too large, or that have
+ * grown by `GROWTH_BYTES` or more since `known` was read.
+ */
 export const readTogether = async (
   root: string,
   files: readonly Wanted[],

@@ -32,7 +32,12 @@ const SPACE = 0x20;
 const REGISTER_FLAGS = constants.O_RDWR | constants.O_NOFOLLOW;
 
 interface RegisterFileOptions {
+  /** The size of each of the two lines in bytes, including the newline. */
   readonly capacity: number;
+  /**
+   * When to sync a write: never ('none'), in the background ('behind'), or before the write returns
+   * ('before').
+   */
   readonly syncMode: () => SyncMode;
   /** The maximum size of a single write request to the server, if known. */
   readonly writeRequestBytes?: number;
@@ -62,6 +67,7 @@ class RegisterFile implements RegisterWriter {
    * (REGISTER_PAGE_BYTES). The rest of such a line is padding, which need not be rewritten.
    */
   readonly #isShort = [false, false];
+  /** The content of a blank line from the end of its first page up to the newline. */
   readonly #padding: Buffer;
   /**
    * An in-memory copy of both lines and the longest possible tail, for `writeToEnd`. Null if that

@@ -60,6 +60,10 @@ export class DirectoryWakeup implements Wakeup {
    * not ignore the watcher then returns immediately.
    */
   #hasChanged = false;
+  /**
+   * Counts the wake-ups caused neither by an RPC message (`nudge('mail')`) nor by a change to a
+   * register that was passed to `follow`.
+   */
   #otherWakeups = 0;
   #closed = false;
 
@@ -77,12 +81,20 @@ export class DirectoryWakeup implements Wakeup {
     return this.#watcher.isWatching;
   }
 
+  /**
+   * Waits for at most one polling interval, which grows with `attempt`, the number of waits since
+   * the caller last made progress.
+   */
   async wait(untilMs: number, attempt: number): Promise<void> {
     const { watcherSeesAll, pollMinMs } = this.#pollingHints();
     const pollMs = Math.max(pollIntervalMs(attempt, this.watching && watcherSeesAll), pollMinMs);
     await this.#sleep(Math.min(untilMs, this.#clock.now() + pollMs));
   }
 
+  /**
+   * Waits without polling until `untilMs`, a nudge or a file change. A change does not end the wait
+   * until `calmMs` has passed, which limits how often a busy writer can wake this process.
+   */
   async idle(untilMs: number, calmMs = 0): Promise<void> {
     const calmUntilMs = Math.min(untilMs, this.#clock.now() + calmMs);
     const end = await this.#sleep(untilMs);

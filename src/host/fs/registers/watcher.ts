@@ -24,6 +24,10 @@ export class RegisterWatcher {
   /** The number of notifications for each register passed to `follow`, by file name. */
   #counts = new Map<string, number>();
 
+  /**
+   * Starts by watching all of `directory`, or nothing if it is null. `onChange` is called for each
+   * write to a file that `ignore` does not reject, and is told whether that file is being followed.
+   */
   constructor(
     directory: string | null,
     ignore: (name: string) => boolean,
@@ -39,12 +43,17 @@ export class RegisterWatcher {
     return this.#watches.size > 0;
   }
 
+  /**
+   * Selects the masters, by their IDs (`incarnations`), whose writes are counted. Writes by other
+   * masters are no longer reported, unless `othersToo` is set.
+   */
   follow(incarnations: readonly string[], { othersToo }: { readonly othersToo: boolean }): void {
     const names = incarnations.map(nameOf);
     this.#counts = new Map(names.map((name) => [name, this.#counts.get(name) ?? 0]));
     this.#watchOnly(othersToo ? [DIRECTORY] : names);
   }
 
+  /** The number of writes reported for a followed master, or 0 if its file is not being watched. */
   notifications(incarnation: string): number {
     const name = nameOf(incarnation);
     const isWatched = this.#watches.has(name) || this.#watches.has(DIRECTORY);

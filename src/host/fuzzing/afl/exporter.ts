@@ -61,6 +61,10 @@ export class Exporter {
   readonly #name: string;
   readonly #queue: string;
   readonly #temporary: string;
+  /**
+   * The names of files that are already in the queue, and so need not be written. A name is dropped
+   * once its log entry has been exported in full. Null until the queue has been listed.
+   */
   #present: Set<string> | null = null;
   /** The next entry of the log, and the number of its first file in the queue. */
   #next = { entry: 1, number: 0 };
@@ -102,6 +106,7 @@ export class Exporter {
     return new Set(await namesIn(this.#queue));
   }
 
+  /** Adds one file to the queue. Returns false if it must be tried again later. */
   async #write(name: string, input: KeptInput, mayWrite: () => boolean): Promise<boolean> {
     const path = await this.#context.pathOf(input);
     this.#unseenRounds = path === null ? this.#unseenRounds + 1 : 0;

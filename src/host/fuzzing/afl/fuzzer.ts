@@ -63,12 +63,16 @@ const ERROR_LINE =
   /^(?:\[-\] +(?:PROGRAM ABORT|SYSTEM ERROR) : |OS message : |afl-fuzz: |sh: )(.*)/;
 
 export interface FuzzerSpec {
+  /** The AFL++ sync directory (-o), which has a subdirectory for each instance. */
   readonly sync: string;
+  /** The name of this instance and of its subdirectory. */
   readonly name: string;
+  /** True for the main AFL++ instance (-M), and false for a secondary one (-S). */
   readonly isMain: boolean;
   /** The queue exported by the exploration, which seeds a new instance. */
   readonly seeds: string;
   readonly build: CoverageBuild;
+  /** Extra arguments for `afl-fuzz`, from `--fuzzer-options`. */
   readonly options: readonly string[];
   /**
    * A directory on a local disk, for the input file that `afl-fuzz` rewrites for each execution.
@@ -79,6 +83,7 @@ export interface FuzzerSpec {
 
 interface RunEnd {
   readonly why: string;
+  /** True if the process completed its startup and began to fuzz. */
   readonly hasFuzzed: boolean;
 }
 

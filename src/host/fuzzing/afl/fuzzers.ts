@@ -31,8 +31,8 @@ export interface HostsView extends SeatView {
 }
 
 /**
- * The number of fuzzers that this master runs. Masters that were started together on one host
- * divide the fuzzers among them.
+ * The number of fuzzers that the master with ID `own` runs. `fuzzers` is the number per host.
+ * Masters that were started together on one host (`sharesHost`) divide it among them.
  */
 export const shareOfFuzzers = (
   { fuzzers, sharesHost }: Pick<HybridOptions, 'fuzzers' | 'sharesHost'>,
@@ -50,6 +50,7 @@ export class Fuzzers {
   readonly watchdog: Watchdog;
   readonly #options: FuzzersOptions;
   readonly #context: HybridContext;
+  /** The exploration's own subdirectory of the AFL++ sync directory. */
   readonly #home: string;
   readonly #seats: Seats;
   readonly #scratch = new Scratch();
@@ -86,6 +87,7 @@ export class Fuzzers {
 
   async #takeSeat(view: HostsView): Promise<void> {
     if (this.#seat?.number === 0) return;
+    // A master that already has a seat gives it up only for seat 0.
     const seat = await this.#seats.take(view, this.#seat === null ? Infinity : 1);
     if (seat === null) return;
     const waitMs = seat.wasLost ? this.#options.memberTtlMs / 2 + KILL_MS + MARGIN_MS : 0;

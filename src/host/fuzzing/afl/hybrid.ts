@@ -22,6 +22,7 @@ const PAUSE_MS = { fuzzers: 250, exporter: 500, importer: 1_000, afterError: 10_
  * scan.
  */
 const IMPORT_MS_PER_FUZZER = 50;
+/** The number of heartbeats sent to the fuzzers' watchdog in each `--member-ttl` period. */
 const BEATS_PER_TTL = 10;
 
 interface Settings extends HybridOptions, Pick<ExploreOptions, 'coverage'> {
@@ -68,6 +69,7 @@ export class Hybrid implements HybridPort {
   readonly #maySync = (): boolean =>
     this.#isRoot && !this.#isStopping() && this.#context.hasValidProof();
 
+  /** Records the current members. The first call also starts the loops. */
   enterView(view: View): void {
     const isFirst = this.#view === null;
     this.#view = view;
@@ -102,6 +104,7 @@ export class Hybrid implements HybridPort {
   async #export(): Promise<void> {
     if (!this.#maySync()) return;
     const exporter = this.#exporter ?? new Exporter(this.#settings.sync, this.#context);
+    // An exporter cannot be reused after an error, so store it again only if `run` succeeds.
     this.#exporter = null;
     await exporter.run(this.#maySync);
     this.#exporter = exporter;

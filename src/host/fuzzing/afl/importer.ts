@@ -83,6 +83,10 @@ const crashOf = (name: string): Finding => {
   return number === 0 ? { kind: 'crash' } : { kind: 'crash', signal: signalName(number) };
 };
 
+/**
+ * Returns a string that changes whenever the file or directory does. It starts with 'empty' if the
+ * size is zero, and is '' if the path cannot be examined.
+ */
 const stampOf = (path: string): Promise<string> =>
   stat(path, { bigint: true }).then(
     (status) => (status.size === 0n ? `empty ${versionKey(status)}` : versionKey(status)),
@@ -93,11 +97,14 @@ export class Importer {
   readonly #sync: string;
   readonly #context: ImporterContext;
   readonly #own: string;
+  /** The paths of the two files that list the keys of offered files. */
   readonly #lists: { readonly crashes: string; readonly others: string };
   readonly #listings = new Map<string, QueueListing>();
   readonly #subdirectories = new Map<string, string[]>();
+  /** The files that have been found but not yet offered, by key. */
   readonly #waiting = new Map<string, Waiting>();
   readonly #unreadable = new Set<string>();
+  /** The keys of the files already offered. Null until they have been loaded from `#lists`. */
   #offered: Set<string> | null = null;
   #warnAtMs: number | null = null;
 
@@ -200,6 +207,7 @@ export class Importer {
     const last = this.#listings.get(name);
     const isSettled = last !== undefined && last.listedAtMs - last.changedAtMs >= SETTLED_MS;
     const isRecent = isSettled && now - last.listedAtMs < RELIST_MS;
+    // `afl-fuzz` no longer writes to `crashes.DATE` or `hangs.DATE`, so skip even the stat.
     if (isRecent && /\/(?:crashes|hangs)./.test(name)) return null;
     const stamp = await stampOf(path);
     if (isRecent && stamp === last.stamp) return null;
@@ -229,6 +237,11 @@ export class Importer {
     return keys;
   }
 
+  /**
+   * Offers one batch of files, and records those that did not change meanwhile. Returns false if
+   * the batch is empty or must be offered again later. `isLast` marks a batch offered during
+   * shutdown, when the exploration declines all others.
+   */
   async #offer(kind: Kind, keys: readonly string[], isLast = false): Promise<boolean> {
     const files = keys.map((key) => {
       const { name = '', stamp } = this.#waiting.get(key) ?? {};

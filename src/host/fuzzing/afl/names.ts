@@ -21,6 +21,7 @@ export const explorerName = (epoch: string): string => `flockstep-${epoch.slice(
 export const fuzzerName = (epoch: string, seat: number, index: number): string =>
   `fuzzer-${epoch.slice(0, EPOCH_DIGITS)}-${seat}-${index}`;
 
+/** Whether a file name is that of an AFL++ queue entry, crash or hang, such as `id:000012,…`. */
 export const isEntry = (name: string): boolean => /^id[:_]\d/.test(name);
 
 /**

@@ -19,12 +19,14 @@ import { namesIn } from './names.ts';
 
 export interface Seat {
   readonly number: number;
+  /** The sequence number N of the file `SEAT.N` with which this master claimed the seat. */
   readonly claim: number;
   /** True if the previous holder did not free the seat, so its fuzzers may still be running. */
   readonly wasLost: boolean;
 }
 
 export interface SeatView {
+  /** The number of the view, which increases with each change of membership. */
   readonly view: number;
   readonly members: readonly { readonly incarnation: string }[];
 }
@@ -63,6 +65,10 @@ export class Seats {
     return null;
   }
 
+  /**
+   * Claims seat `number`, or returns null if it is held. `listed` is the highest sequence number
+   * that the directory listing showed for the seat, or 0 if it showed none.
+   */
   async #try(number: number, listed: number, view: SeatView): Promise<Seat | null> {
     const path = `${this.#directory}/${number}.${listed}`;
     let line: string | null = '- 0 free';

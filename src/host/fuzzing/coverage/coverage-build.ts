@@ -83,7 +83,11 @@ export const locateBuild = async (
   return { file: absolute(file), sha256: found.sha256 };
 };
 
-/** Throws E_USAGE unless `afl-showmap` gets coverage from the program. */
+/**
+ * Locates and tests the `--coverage` command. `hangMs` is the time after which an execution counts
+ * as a hang, `extension` is added to the name of its input file, and `memoryBytes` is its memory
+ * limit. Throws E_USAGE unless `afl-showmap` gets coverage from the program.
+ */
 export const openCoverageBuild = async (
   [program = '', ...words]: readonly string[],
   hangMs: number,

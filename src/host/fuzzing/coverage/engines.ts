@@ -9,6 +9,7 @@ interface RunContext {
   readonly explore: ExploreOptions;
   /** The number of words in the command as the user typed it. */
   readonly words: number;
+  /** The executor's {out} directory, in which it writes the children. */
   readonly out: string;
   /**
    * The path of SymCC's coverage map for `--prune`. Each worker has its own, because SymCC rewrites

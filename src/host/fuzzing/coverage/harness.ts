@@ -132,6 +132,6 @@ export const bareDriverArgv = (
   return isLibFuzzer && own.length <= 1 && own.every(isLoopCount) ? [program, ...own] : null;
 };
 
-/** Returns the name of the input file that is passed to the program. */
+/** Appends `extension` to a file name, if there is one. */
 export const withExtension = (name: string, extension: string | undefined): string =>
   extension === undefined ? name : `${name}.${extension}`;

@@ -146,6 +146,7 @@ export class LocalChildren implements ChildrenPort {
     return { copy };
   }
 
+  /** Creates the batch's {out} directory, and adapts the executor's command to its engine. */
   equip(batch: string, worker: number, assignment: Assignment): Assignment {
     const out = this.outOf(batch);
     createPrivateDirectory(out);
@@ -153,6 +154,10 @@ export class LocalChildren implements ChildrenPort {
     return configureEngine(assignment, { ...this.#options, out, pruningMap });
   }
 
+  /**
+   * Measures the children that the executor wrote to {out}, together with its `input` if that is
+   * given. Children whose digest satisfies `isKnown` are skipped.
+   */
   async collect(
     batch: string,
     input: LocalFile | null,
@@ -186,6 +191,7 @@ export class LocalChildren implements ChildrenPort {
     return this.#measure(batch, [...own, ...children], isKnown);
   }
 
+  /** Measures files that did not come from the executor, such as those imported from a fuzzer. */
   measure(
     batch: string,
     files: readonly LocalFile[],
@@ -234,6 +240,7 @@ export class LocalChildren implements ChildrenPort {
     this.#busy.delete(batch);
   }
 
+  /** Stops the measurement of one batch. Without `batch`, stops all current and future ones. */
   abort(batch?: string): void {
     void (batch === undefined ? this.#stopAll() : this.#busy.get(batch)?.stop());
   }

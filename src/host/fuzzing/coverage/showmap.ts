@@ -106,6 +106,7 @@ const parseFindings = (messages: string): Map<number, Finding | null> => {
   return findings;
 };
 
+/** Parses and then deletes the coverage map that `afl-showmap` wrote for one input. */
 const takeMap = (path: string, finding: Finding | null): Measurement => {
   // Read as UTF-8 because that is fastest: Node does it in one native call.
   const features = parseMap(readFileSync(path, 'utf8'));
@@ -149,6 +150,7 @@ const environmentWith = (mark: string): NodeJS.ProcessEnv => {
   return markedEnvironment({ ...inherited, ...added }, mark);
 };
 
+/** Renames AFL_PRELOAD to TARGET_PRELOAD, for a target that is started through `EXEC`. */
 const shellEnvironment = ({
   AFL_PRELOAD = '',
   ...others
@@ -222,6 +224,7 @@ export class Showmap {
     const { argv } = this.#build;
     const direct = { argv, environment: this.#environment, current: this.#current(extension) };
     const [driver] = bareDriverArgv(this.#build, harness) ?? [];
+    // The argument -1 limits AFL++'s libFuzzer driver to one input per process.
     if (driver !== undefined)
       return this.#batch(subdirectory, count, { ...direct, argv: [driver, '-1'] });
     if (!harness.isPersistent) return this.#batch(subdirectory, count, direct);
@@ -287,7 +290,10 @@ export class Showmap {
     }
   }
 
-  /** Measures one file of any size. This takes as long as dozens of files in a batch. */
+  /**
+   * Measures one file of any size. This takes as long as dozens of files in a batch. The options
+   * have the same meanings as in `Launch`.
+   */
   async measureAlone(
     path: string,
     { current = this.#current(), mayGrow = false } = {},

@@ -39,6 +39,10 @@ export class TargetChecks {
   #isExtensionSettled: boolean;
   readonly #warnedTopics = new Set<string>();
 
+  /**
+   * Set `hasExtension` to skip the check of file extensions, because the user has chosen one or the
+   * target reads standard input.
+   */
   constructor(warn: (text: string) => void, hasExtension: boolean) {
     this.#warn = warn;
     this.#isExtensionSettled = hasExtension;

@@ -27,6 +27,10 @@ const WINDOW_MS_MIN = 1_000;
 const isForkServer = (pid: number): boolean =>
   existsSync(`/proc/${pid}/fdinfo/${STATUS_DESCRIPTOR}`);
 
+/**
+ * Returns the pids of each running execution of the target, one array per execution. Fork servers
+ * are not included.
+ */
 const executionsBelow = (parent: number): number[][] =>
   childrenOf(parent).flatMap((pid) => (isForkServer(pid) ? executionsBelow(pid) : [treeOf(pid)]));
 
@@ -40,6 +44,7 @@ export class TargetMemory {
   readonly #limitBytes: number;
   readonly #hangMs: number;
   #peakBytes = 0;
+  /** The time and peak memory at the start of the period over which growth is being measured. */
   #window: { readonly atMs: number; readonly bytes: number } | null = null;
 
   /**

@@ -37,8 +37,9 @@ import { ignoreFailure, unlessFailing } from '../../../base/errors/expected-fail
 export interface Source extends Omit<LocalFile, 'path'> {
   readonly path: string | Buffer;
   /**
-   * A child is moved into the workspace. Any other file is copied, because it may change or be on
-   * another disk.
+   * 'child' is a file that the executor generated, 'input' is the file that it ran on, and
+   * 'outside' is any other, such as an import from a fuzzer. A child is moved into the workspace.
+   * The others are copied, because they may change or be on another disk.
    */
   readonly role: 'child' | 'input' | 'outside';
   /** The path of the file in which the executor listed this file's coverage features. */
@@ -86,7 +87,9 @@ export class Workspace {
   readonly #directory: string;
   readonly #options: WorkspaceOptions;
   readonly #showmap: Showmap | null;
+  /** Diagnoses the inputs that crash. Null without a coverage build. */
   readonly #crashes: BatchExaminer | null;
+  /** Runs the sanitizer build on inputs that did not crash. Null without a coverage build. */
   readonly #sanitized: BatchExaminer | null;
   /** The files in `inputs/`, indexed by their number. */
   #files: MeasuredFile[] = [];

@@ -31,7 +31,9 @@ const FLOOD = { afterMs: 30_000, crashes: 100 };
 interface Group {
   readonly signal: string | undefined;
   count: number;
+  /** The edges that at least one of the crashes reached. */
   readonly anyEdges: Set<number>;
+  /** The edges that all of the crashes reached. */
   commonEdges: readonly number[];
 }
 
@@ -55,6 +57,10 @@ const inOrder = (files: readonly MeasuredFile[]): MeasuredFile[] => {
   return [...novel, ...others];
 };
 
+/**
+ * Whether the group is large enough, and the file similar enough to it, to assume the same bug. The
+ * file must have the group's signal, reach all its common edges, and reach no edge new to it.
+ */
 const explains = (group: Group, file: MeasuredFile, edges: ReadonlySet<number>): boolean =>
   group.count >= FLOOD.crashes &&
   group.signal === file.finding?.signal &&
@@ -89,6 +95,7 @@ export const examineBatch = async (
     // target exceed the limit. Keep it if the rerun finds no crash or only a leak, because the
     // memory monitor may have missed a brief peak this time.
     if (file.examination === OUT_OF_MEMORY && (examined?.diagnosis.type ?? LEAK) === LEAK) continue;
+    // An uncertain result must not replace the diagnosis of a crash that the job already stores.
     if (file.isStored === true && isInDoubt) {
       Object.assign(file, { examination: 'unexamined' });
       continue;

@@ -70,6 +70,7 @@ const ABORTS: readonly (readonly [RegExp, type: string, isCheck: boolean])[] = [
 const causeWith = (type: string, frames: CrashFrame[], isCheck: boolean): CrashCause =>
   isCheck && frames.length > 0 ? { type, frames, isCheck } : { type, frames };
 
+/** Locates a crash by its stack. `isCheck` says whether it is a failed check (see `CHECKS`). */
 const causeAt = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
   const frames = type === OVERFLOW ? cycleFrames(stack) : topFrames(stack);
   // After stack smashing, use only the top frame, because the return addresses of its callers may
@@ -77,6 +78,7 @@ const causeAt = (type: string, stack: Stack, isCheck: boolean): CrashCause => {
   return causeWith(type, type === 'stack-smashing' ? frames.slice(0, 1) : frames, isCheck);
 };
 
+/** Locates a failed check by its stack, and by the `location` in its message if there is one. */
 const checkAt = (type: string, stack: Stack, location?: SourceLocation): CrashCause =>
   causeWith(type.slice(0, TYPE_CHARACTERS_MAX), checkFrames(stack, location), true);
 
@@ -86,6 +88,8 @@ const checkAt = (type: string, stack: Stack, location?: SourceLocation): CrashCa
  */
 const classifyTermination = (ending: string, stack: Stack, messages: string): CrashCause => {
   const known = ending === 'SIGABRT' ? ABORTS.find(([words]) => words.test(messages)) : undefined;
+  // True if the program ended itself, as opposed to faulting or being aborted by a runtime library.
+  // Only then can its own last messages explain the crash.
   const isOwnEnd = known === undefined && (CHECKS.has(ending) || ending.startsWith('exit-'));
   const panic = isOwnEnd ? parsePanic(messages) : null;
   if (panic !== null) return checkAt('panic', panic.stack, panic.location);
@@ -100,7 +104,9 @@ const classifyTermination = (ending: string, stack: Stack, messages: string): Cr
   return isCheck ? checkAt(type, stack) : causeAt(type, stack, false);
 };
 
-/** Whether a handler has caught the exception and thrown it again, so that the stack lacks its origin. */
+/**
+ * Whether a handler caught the exception and threw it again, so that the stack lacks its origin.
+ */
 export const isRethrown = (type: string, report: string): boolean =>
   type.startsWith(`${UNCAUGHT} `) && !report.includes(THROWN) && !/ in __cxa_throw /.test(report);
 

@@ -19,11 +19,20 @@ const MAGIC = `${ELF_MAGIC}\x02\x01`;
 const [PT_LOAD, SHT_SYMTAB, SHT_DYNSYM, STT_FUNC] = [1, 2, 11, 2];
 const [SEGMENT_BYTES, SECTION_BYTES, SYMBOL_BYTES] = [56, 64, 24];
 
+/** Reads a 64-bit field. Only its low 48 bits are used, so that the value fits in a number. */
 const numberAt = (bytes: Buffer, at: number): number => bytes.readUIntLE(at, 6);
 
 const rowsOf = (table: Buffer, rowBytes: number): Buffer[] =>
   Array.from({ length: table.length / rowBytes }, (_, row) => table.subarray(row * rowBytes));
 
+/**
+ * Parses the symbol table. The numeric offsets are those of these fields in elf(5):
+ *
+ * - File header: e_phoff 32, e_shoff 40, e_phnum 56, e_shnum 60.
+ * - Segment: p_type 0, p_offset 8, p_vaddr 16.
+ * - Section: sh_type 4, sh_offset 24, sh_size 32, sh_link 40.
+ * - Symbol: st_name 0, st_info 4, st_value 8, st_size 16.
+ */
 const symbolsIn = async (file: FileHandle): Promise<ElfSymbols | null> => {
   const { size } = await file.stat();
   const read = async (at: number, length: number): Promise<Buffer> =>

@@ -48,6 +48,10 @@ export interface CrashExamination {
 }
 
 type BuildKind = 'sanitizer' | 'coverage';
+/**
+ * The outcome of one rerun. It is 'inconclusive' if the build could not start, ran out of time, or
+ * has a sanitizer that does not work on this host.
+ */
 type Attempt = Crash | 'no-crash' | 'inconclusive';
 
 /**
@@ -116,6 +120,10 @@ export class CrashExaminer {
     return target;
   }
 
+  /**
+   * Runs the input, unless `first` supplies a finished run, and decides whether it crashed. If no
+   * sanitizer printed a stack, tries to get one from gdb.
+   */
   async #crashOf(target: TargetRunner, path: string, first?: TargetRun): Promise<Attempt> {
     let run = first ?? (await target.run(path));
     // Retry if the stack is empty, which happens if the signal arrives while ASan is recording the
@@ -164,6 +172,10 @@ export class CrashExaminer {
     }
   }
 
+  /**
+   * Symbolizes the report. For a rethrown C++ exception, reruns the input under gdb to add the
+   * stack of the original throw.
+   */
   async #evidenceOf(crash: Crash, kind: BuildKind, path: string): Promise<Crash> {
     const report = await this.#symbolizer.symbolize(crash.report);
     const evidence = { ...crash, report };

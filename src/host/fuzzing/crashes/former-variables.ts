@@ -29,6 +29,8 @@ export const withFormerVariables = (
 ): CoverageBuild => {
   if (former === undefined) return build;
   const { variables: present = [], directory = '.' } = build;
+  // If a stored option names a file that no longer exists, it is replaced by the current value of
+  // that option, or dropped if there is none.
   const presentOption = (variable: string, option: string): string => {
     const now = present.find((each) => nameOf(each) === nameOf(variable));
     return now?.match(NAMED_FILE)?.findLast((each) => nameOf(each) === nameOf(option)) ?? '';

@@ -15,7 +15,11 @@ import { OUT_OF_MEMORY } from '../../../base/records/exploration/memory.ts';
 import { memoryLimitPrefix } from './out-of-memory.ts';
 import { sanitizerVariables } from './sanitizer-options.ts';
 
-/** Strings whose presence in an executable shows which runtimes it was linked with. */
+/**
+ * Strings whose presence in an executable shows which runtimes it was linked with. `driver` is a
+ * `main` that calls `LLVMFuzzerTestOneInput`, `persistent` is AFL++'s persistent mode, and
+ * `counters` is AFL++'s coverage instrumentation.
+ */
 const SIGNATURES = {
   driver: ['AFL_DRIVER_DONT_DEFER', 'ERROR: libFuzzer'],
   persistent: ['##SIG_AFL_PERSISTENT##'],
@@ -58,6 +62,7 @@ const OMITTED_OPTION_PATTERN = new RegExp(
 );
 
 const CHUNK_BYTES = 1024 * 1024;
+/** Chunks overlap by this much, so that a string that crosses a boundary is still found. */
 const SIGN_BYTES_MAX = 1024;
 const traitsByVersion = new Map<string, ReadonlySet<Trait>>();
 
@@ -66,6 +71,7 @@ const traitsByVersion = new Map<string, ReadonlySet<Trait>>();
  * show the same line. gcc records its options in the executable's debug information.
  */
 const GCC_OPTIMIZES = / -O(?:[2-9sz]|fast)\b/;
+/** Matches the options of gcc's own runtime libraries, which say nothing about the user's code. */
 const OF_GCC_LIBRARY = / -fbuilding-libgcc| -fno-builtin -fno-exceptions/;
 
 const mergesCalls = (chunk: Buffer): boolean => {
@@ -110,6 +116,7 @@ export interface Invocation {
   readonly words: readonly string[];
   readonly readsFile: boolean;
   readonly readsStdin: boolean;
+  /** The base name of the input file, with the job's `--extension` if any. */
   readonly inputName: string;
   /** The user's variables that affect whether the program crashes. */
   readonly variables: Readonly<Record<string, string>>;

@@ -60,6 +60,7 @@ const ASSERTIONS = [
   /^Assertion failed: .* \((?<file>[^:]+): (?<name>.+): (?<line>\d{1,9})\)$/,
 ];
 
+/** Matches an assertion that always fails, such as `assert(0)` or `assert(!"message")`. */
 const NEVER_HOLDS = /Assertion (?:[`']|failed: )(?:(?:0|false)(?:'| &&| \()|!")/;
 
 export const parseAssertion = (messages: string): SourceLocation | undefined => {
@@ -98,6 +99,9 @@ export const parseFailedCheck = (messages: string, stack: Stack): SourceLocation
   const location = locationOf(SOURCE_LOCATION.exec(last));
   if (location === undefined || INPUT_FILE.test(location.file)) return undefined;
   const inFile = stack.filter(({ file }) => isSameSourceFile(file, location.file));
+  // The last line may mention a location for any reason. Trust it if the stack confirms it.
+  // Otherwise the line must read like a failure, and a stack with source files must include its
+  // file.
   if (inFile.some(({ line }) => line === location.line)) return location;
   const isContradicted = inFile.length === 0 && topFrames(stack)[0]?.file !== undefined;
   const words = last.replace(location.file, '').toLowerCase();

@@ -117,6 +117,8 @@ class Minimizer {
     const { diagnosis } = (await this.#examiner.examine(path)).examined ?? {};
     if (diagnosis?.report !== undefined) await rm(diagnosis.report.path);
     this.#seen = diagnosis ?? null;
+    // The first rerun may diagnose the stored bug more precisely. Compare later candidates with
+    // that diagnosis.
     if (diagnosis !== undefined && this.best === null && isRefinedBy(this.#bug, diagnosis))
       this.#bug = diagnosis;
     if (diagnosis === undefined || !isSameBug(diagnosis, this.#bug)) return false;

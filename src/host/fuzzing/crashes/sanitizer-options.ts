@@ -18,6 +18,7 @@ interface Options {
 }
 
 const HALT = 'halt_on_error=1';
+/** The options that are specific to each variable, as opposed to `sharedOptions`. */
 const OWN: Readonly<Record<string, Options>> = {
   // As in AFL++, leak detection in an ASan build is off unless the user enables it.
   ASAN_OPTIONS: { defaults: ['detect_leaks=0', 'detect_odr_violation=0'], required: [HALT] },
@@ -28,6 +29,7 @@ const OWN: Readonly<Record<string, Options>> = {
   TSAN_OPTIONS: { required: [HALT] },
 };
 
+/** Options that make the sanitizer intercept fatal signals (1) or leave them alone (0). */
 const handlers = (value: 0 | 1): string[] =>
   ['segv', 'sigbus', 'abort', 'sigfpe', 'sigill'].map((name) => `handle_${name}=${value}`);
 
@@ -41,7 +43,9 @@ const FATAL = ['abort_on_error=1', 'exitcode=23', 'log_path=stderr'];
  * allocation. It must be at least 2, because LSan does not report leaks with a shorter stack.
  */
 const FAST = ['symbolize=0', 'malloc_context_size=2'];
+/** Options for complete, symbolized stacks. */
 const STACKS = ['symbolize=1', 'malloc_context_size=30', 'fast_unwind_on_malloc=0'];
+/** Options that fix the format of a report, so that it can be parsed. */
 const READABLE = [
   'print_summary=1',
   'color=never',

@@ -154,6 +154,7 @@ const isRuntime = ({ name, file, module }: StackFrame): boolean => {
 
 const isLost = ({ name, module }: StackFrame): boolean => name === '' && module === undefined;
 
+/** Removes the frames of runtime libraries, sanitizers and the fuzzing driver. */
 const usersFrames = (whole: Stack): Stack => {
   // Truncate the stack at an unknown frame. It indicates an overwritten return address, beyond
   // which the frames depend on the input.
@@ -237,6 +238,7 @@ const fromLocation = (
   return [own, ...withoutHelpers(frames)];
 };
 
+/** Drops the top frames that only report a fatal error, unless no other frame would remain. */
 const withoutHelpers = (frames: readonly CrashFrame[]): CrashFrame[] => {
   const first = frames.findIndex((frame) => !isFatalHelper(frame));
   return frames.slice(Math.max(0, first));

@@ -26,6 +26,7 @@ const USUAL_DIRECTORIES = ['/usr/local/bin', '/usr/bin'];
 const LLVM = /llvm-symbolizer[^/]*$/;
 
 interface Module {
+  /** Changes when the file does, which invalidates this cache entry. */
   readonly version: string;
   readonly symbols: ElfSymbols | null;
   /**
@@ -66,8 +67,9 @@ export const findSymbolizers = (
 };
 
 /**
- * Parses the output for one address. Both llvm-symbolizer and addr2line print the address, followed
- * by two lines per function.
+ * Parses a symbolizer's `answer` for one address. Both llvm-symbolizer and addr2line print the
+ * address, followed by two lines per function. Without debug information, falls back to `symbol`,
+ * the function's name in the ELF symbol table, or '' if it has none.
  */
 const locationsIn = (answer: string, path: string, offset: string, symbol: string): string[] => {
   const lines = answer.trimEnd().split('\n').slice(1);

@@ -71,6 +71,7 @@ export interface TargetRun {
   readonly ending: string | null;
   /** A sanitizer's report, without symbols. Empty if there is none. */
   readonly report: string;
+  /** The end of the program's standard error. */
   readonly messages: string;
   /** The reason why the sanitizer cannot work on this host, or null if it can. */
   readonly fault: string | null;

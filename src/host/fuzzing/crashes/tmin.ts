@@ -30,6 +30,7 @@ export interface TminOptions {
   readonly build: CoverageBuild;
   /** An absolute path on this host. */
   readonly directory: string;
+  /** If true, a smaller input must crash with the same edges as the original. */
   readonly isExact: boolean;
   /** When this aborts, afl-tmin exits with its best result so far. */
   readonly stop: AbortSignal;
@@ -39,6 +40,7 @@ export interface Proposal {
   readonly bytes: Uint8Array;
   /** True if the original input crashed the coverage build. */
   readonly sawCrash: boolean;
+  /** True if afl-tmin ran to completion, as opposed to being stopped. */
   readonly isFinished: boolean;
 }
 
