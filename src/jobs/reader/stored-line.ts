@@ -59,6 +59,8 @@ export const readStoredLine = (
 export const workingDirectoryOfJob = ({ directory, view }: JobReader): string | null => {
   const line = readStoredLine(directory, view.epoch)?.line;
   if (line === undefined) return null;
+  // If the job's directory still ends in the path that led to it from the working directory, assume
+  // that the two were moved together.
   const hasMovedAlong = directory.root.endsWith(`/${relative(line.directory, line.job)}`);
   const path = hasMovedAlong
     ? resolve(directory.root, relative(line.job, line.directory))

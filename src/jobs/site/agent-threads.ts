@@ -31,6 +31,7 @@ export interface AgentSite {
   readonly localSize: number | null;
   /** The known number of members on all hosts. */
   readonly size: number;
+  /** The tightest limit on processes and threads, or null if there is none. */
   readonly limit: TaskLimit | null;
 }
 
@@ -52,8 +53,9 @@ const TEXTS = { type: 'string', multiple: true } as const;
 const OPTIONS = { dir: TEXTS, output: TEXTS, input: TEXTS, size: TEXTS };
 
 /**
- * `words` are the agent's command line options. Invalid options are ignored here, because the agent
- * rejects them later.
+ * Returns the environment variables that set the size of an agent's thread pool. `words` are the
+ * agent's command line options. Invalid options are ignored here, because the agent rejects them
+ * later.
  */
 export const agentPoolVariables = (
   words: readonly string[],

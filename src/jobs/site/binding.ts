@@ -13,6 +13,7 @@ import { readProcessEnvironment } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
 import { LAUNCHERS, type Launched } from './launcher.ts';
 
+/** Matches the variables that Open MPI 4 sets if the user has chosen a binding or a mapping. */
 const CHOICE = /^OMPI_MCA_(hwloc_base_(bind|cpu_|slot_)|orte_rankfile|rmaps_(?!.*oversubscribe))/;
 
 /**

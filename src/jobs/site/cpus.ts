@@ -12,6 +12,7 @@ import { outsideRank } from '../../host/process/rank-variables.ts';
 import { textOrEmpty } from '../../host/process/small-file.ts';
 import { isSlurmStep, tasksOnNode, type Launched } from './launcher.ts';
 
+/** This host's name, and a function for reading the batch system's files on it. */
 interface Node {
   readonly host: string;
   readonly read: ReadFile;

@@ -1,6 +1,6 @@
 /**
- * Finds out when the enclosing batch job ends. Its batch system is asked at most once, so a later change
- * (`scontrol update TimeLimit`) goes unnoticed.
+ * Finds out when the enclosing batch job ends. Its batch system is asked at most once, so a later
+ * change (`scontrol update TimeLimit`) goes unnoticed.
  */
 import { readFileSync } from 'node:fs';
 import type { JobClock } from '../batch/batch-system.ts';
@@ -12,6 +12,7 @@ import { processState, PROC_TICK_MS } from '../../host/process/process-table.ts'
 export interface BatchJobDeadline {
   /** Time left from now. */
   readonly ms: number;
+  /** The reason to show the user when the run stops because of this deadline. */
   readonly why: string;
 }
 

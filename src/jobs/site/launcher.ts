@@ -16,8 +16,10 @@ import { readProcessEnvironment } from '../../host/process/process-group.ts';
 import { processState } from '../../host/process/process-table.ts';
 import { outsideRank } from '../../host/process/rank-variables.ts';
 
+/** The environment variables by which one launcher describes its tasks. */
 interface Launcher {
   readonly name: string;
+  /** The variable for the task's rank. */
   readonly rank: string;
   /** Variables for the total number of tasks. The first one that is set is used. */
   readonly size: readonly string[];
@@ -46,6 +48,10 @@ interface Launcher {
   readonly run: readonly (readonly string[])[];
 }
 
+/**
+ * Entries for `Launcher.run` that identify the enclosing batch job or step. They are the fallback
+ * for a launch that has no id of its own.
+ */
 const BATCH_JOBS: readonly (readonly string[])[] = [
   ['SLURM_JOB_ID', 'SLURM_STEP_ID'],
   ['PBS_JOBID'],
@@ -168,10 +174,12 @@ const JOBS: readonly { readonly run: string; readonly when?: string }[] = [
   { run: 'JOB_ID', when: 'SGE_TASK_ID' },
 ];
 
+/** This process's position among the tasks that a launcher started. */
 export interface Placement {
   readonly launcher: string;
   readonly rank: number;
   readonly size: number;
+  /** The run id, or null if the launcher's variables provide none. */
   readonly run: string | null;
   /**
    * The number of masters that share this host's CPUs. Null if unknown, or if srun has already
@@ -186,6 +194,7 @@ export interface Placement {
  */
 type Reason = (flag: '--size' | '--masters') => string;
 
+/** What the environment reveals about how this process was started. */
 export type Launched =
   /** `job` names the enclosing batch job. */
   | { readonly kind: 'task'; readonly placement: Placement; readonly job: string | null }
@@ -212,6 +221,7 @@ export const runIdOf = (parts: readonly string[]): string => {
   return `${`run-${joined}`.replaceAll(/[^A-Za-z0-9._-]/g, '-').slice(0, 50)}-${digest}`;
 };
 
+/** The values of the variables, or null if any of them is unset or empty. */
 const valuesOf = (environment: Environment, names: readonly string[]): string[] | null => {
   const values = names.map((name) => environment[name] ?? '');
   return values.includes('') ? null : values;
@@ -253,6 +263,7 @@ const localSizeOf = (launcher: Launcher, environment: Environment, size: number)
   return hosts === null || hosts === 0 ? null : Math.ceil(size / hosts);
 };
 
+/** Reads one launcher's variables. Returns null if they show no sign of that launcher. */
 const readLauncher = (launcher: Launcher, environment: Environment): Answer | null => {
   const { name, firstRank = 0 } = launcher;
   const sizeName = firstSet(environment, launcher.size);
@@ -291,6 +302,9 @@ const describe = ({ launcher, rank, size }: Placement): string =>
  * enclosing launch. For example, `srun` inside a shell started by `mpirun -n 1` passes mpirun's
  * "rank 0 of 1" to every task. Merely finding two sets is not an error: srun --mpi=pmi2, Flux and
  * jsrun each set the variables of several launchers, with consistent values.
+ *
+ * `isBatchSystem` says that `other` comes from a batch system's own launcher. Its values may then
+ * describe an MPI launcher's daemon, so only a case like the example counts as a contradiction.
  */
 const contradicts = (chosen: Placement, other: Placement, isBatchSystem: boolean): boolean =>
   isBatchSystem
@@ -331,8 +345,13 @@ const isStartedBySrun = (chosen: Placement, other: Placement, environment: Envir
   chosen.localSize !== 1 &&
   chosen.localSize === tasksOnNode(environment);
 
+/**
+ * Finds this process's rank and size. The first launcher in LAUNCHERS whose variables are present
+ * is chosen, and the later ones are checked against it.
+ */
 export const placementOf = (inherited: Environment): Launched => {
   const given = outsideRank(inherited);
+  // Hide a reserved step id, so that a batch script or a `salloc` shell is not taken for a task.
   const environment = isSlurmStep(given) ? given : { ...given, SLURM_STEP_ID: undefined };
   const job = batchRun(environment);
   let chosen: Placement | null = null;
@@ -381,8 +400,9 @@ const hasTorchrunOfMaster = (environment: Environment): boolean => {
 
 /**
  * Builds a run id for a torchrun launch. torchrun's own id may be just "none", so its port is
- * added. On a single host, so is its randomly named log directory; on several hosts, an id of
- * "none" is combined with the batch job's id.
+ * always added. If all tasks are on one host, torchrun's randomly named log directory is added too.
+ * That directory differs between hosts, so a launch on several hosts adds the batch job's id
+ * instead, and only if torchrun's id is "none".
  *
  * MASTER_ADDR is omitted, because hosts may spell it differently. The restart count is omitted too:
  * each host keeps its own, and a new run id would be rejected while the flockstep agents from

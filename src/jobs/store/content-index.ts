@@ -36,7 +36,9 @@ const CUT = 'cut/';
 const checksumOf = (text: string): string => shortKey(hash('sha256', text));
 
 export interface IndexFiles {
+  /** The names of the files that hold entries, one for each process that has written any. */
   readonly parts: readonly string[];
+  /** The names of the `whole-<digest>` marker files. */
   readonly marks: readonly string[];
 }
 
@@ -63,6 +65,7 @@ export class ContentIndex {
   private readonly directory: SharedDirectory;
   private readonly epoch: string;
   private readonly indexDirectory: string;
+  /** The name of this process's index file. */
   private readonly name = randomBytes(8).toString('hex');
   private readonly unwritten: string[] = [];
   private hasWritten = false;
@@ -73,6 +76,10 @@ export class ContentIndex {
     this.indexDirectory = layout.contentIndex(epoch);
   }
 
+  /**
+   * Adds an entry for a result in the output directory `output`, and writes a line once enough
+   * entries are buffered.
+   */
   async note(record: Result, output: string): Promise<void> {
     const paths = storedContentsOf(record, output, await readOutcomeFields(record, output)).map(
       ({ path }) => `${dirname(path)}/${shortKey(basename(path))}`,

@@ -32,7 +32,11 @@ export class InputPickles {
     this.directory = join(output, PYTHON_DIRECTORY);
   }
 
-  /** Yields the files that the call needs, except those already yielded for another call. */
+  /**
+   * Yields the files that the call needs, except those already yielded for another call. The call's
+   * arguments are either the name of a pickle file, an inline JSON array, or an inline pickle in
+   * base64. Only pickles can refer to further files.
+   */
   *findNewFiles(input: { readonly parameters?: Parameters | undefined }): Generator<string> {
     const call = pythonCallOf(input);
     if (call === null) return;

@@ -46,6 +46,7 @@ import {
   type StoredFailure,
 } from '../../base/records/items/failure-reasons.ts';
 
+/** The failures that mean that one of the item's input files was missing, truncated or modified. */
 const INPUT_FAILURES = new Set<StoredFailure>(['not-run', 'not-counted']);
 
 type Found = NonNullable<ReturnType<LostAttempts['get']>>;
@@ -59,7 +60,9 @@ interface Job {
    * if nothing is lost.
    */
   readonly extendsIndex: boolean;
+  /** The run's `--max-output`. A result whose output was truncated at a lower limit is lost. */
   readonly streamBytesMax: number;
+  /** Reads the keys of the freed attempts whose files a downstream step needs (needed.ts). */
   readonly needed: () => Promise<ShortKeys>;
 }
 
@@ -110,6 +113,7 @@ class Search {
     this.#records = new ResultRecords(output);
   }
 
+  /** Sorts the attempts in the content index into `#intact`, `#lacking` and `#cut`. */
   async classifyIndexed(files: IndexFiles): Promise<void> {
     let count = 0;
     try {
@@ -127,6 +131,11 @@ class Search {
     }
   }
 
+  /**
+   * Checks every done item, and adds those that are lost or freed to `losses`. Call
+   * `classifyIndexed` first. Attempts that the index does not show to be intact are checked in
+   * concurrent batches.
+   */
   async addLosses(items: FinishedItems, losses: Map<string, Found>): Promise<void> {
     await this.#records.indexTables();
     const lanes = lanesFor(callsFor(this.#output.root));
@@ -142,6 +151,7 @@ class Search {
     for (const [item, { grants, record }] of withProgress('checking results', items.done())) {
       if (++count % ITEMS_PER_PAUSE === 0) await yieldIfDue();
       const attempt = { epoch: this.#job.epoch, item, token: grants };
+      // An empty `record` means that the attempt stored no record, so it has nothing to lose.
       if (record === '' || this.#isKnownIntact(attempt)) continue;
       if (doubtful.push(attempt) === ITEMS_PER_PAUSE) await checkDoubtful();
     }
@@ -174,6 +184,8 @@ class Search {
     const { freed } = this.#losses;
     const { token } = attempt;
     const key = attemptKey(attempt);
+    // If `gc` removed the record or its files on purpose, the loss can be reported without reading
+    // the record.
     const isReplaced = freed.replaced.has(key);
     if (isReplaced && !this.#hasRecord(attempt)) return { token, loss: REMOVED_AS_REPLACED };
     if (this.#lacking.has(key) && freed.files.has(key) && !isReplaced && this.#hasRecord(attempt))
@@ -259,6 +271,8 @@ export const findStoreLosses = async (items: FinishedItems, job: Job): Promise<L
   await search.addLosses(items, losses);
   await markNeededAsLost(losses, job);
   const isIntact = losses.size === notRun && search.isConfirmed;
+  // Compare the digests, because the marker would be wrong if the set of successful attempts had
+  // changed during the search.
   if (job.extendsIndex && isIntact && store !== null && attempts === items.digest())
     await job.index.markIntact(files, { attempts, store });
   return losses;

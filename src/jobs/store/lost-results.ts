@@ -27,6 +27,7 @@ export const NEEDED: Loss = { state: 'lost', reason: `${FREED.reason}, which a l
 
 const STORED_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.json)?$/;
 
+/** Keeps the names that belong to stored files and records, which are all named by a digest. */
 export const storedNames = (names: readonly string[]): ShortKeys =>
   new ShortKeys(names.filter((name) => STORED_NAME.test(name)));
 
@@ -45,7 +46,11 @@ export class Losses {
     this.output = new RealDirectory(resolve(output));
   }
 
-  /** `record` is null if it could not be read. Returns null if nothing is missing. */
+  /**
+   * Returns the result's loss, or null if nothing is missing. `record` is null if it could not be
+   * read. For a Python call, `fields` is the parsed last line of its output, if the caller already
+   * has it.
+   */
   checkRecord(record: Result | null, fields?: OutcomeFields | null): Loss | null {
     if (record === null) return LOST_RECORD;
     // Check an unlisted file directly, because it may have been stored after its directory was

@@ -66,9 +66,15 @@ const verifyPickle = (path: string): string | null => {
 };
 
 interface CallFiles {
+  /** The call's name, for messages. */
   readonly call: string;
+  /**
+   * The counter at the end of the item's key, which is higher for a rerun of the same call. It is
+   * unrelated to the generations of the lock proof.
+   */
   readonly generation: number;
   readonly parameters: ItemState['parameters'];
+  /** The name of the pickle file that holds the return value or exception, if there is one. */
   readonly result: string | undefined;
 }
 

@@ -16,6 +16,7 @@ import { segmentStart } from '../../base/records/segment.ts';
 
 const POLL_INTERVAL_MS = 200;
 
+/** Names the part of the job that has disappeared, or returns null if none has. */
 const findMissingPart = (directory: RealDirectory): string | null => {
   const list = (path: string): string[] => directory.listFresh(path) ?? [];
   // Find the jobs (epochs) that have a `selections` directory. A run creates it after the first
@@ -34,6 +35,7 @@ const findMissingPart = (directory: RealDirectory): string | null => {
     return null;
   const { epoch } = view.value;
   if (!list(layout.state(epoch)).includes('job.json')) return 'job record';
+  // The ledger is expected to have files only once a run has finished listing its inputs.
   if (!list(layout.selections(epoch)).some((name) => name.endsWith('.listed'))) return null;
   const hasFiles = (shard: string): boolean =>
     list(shard).some((name) => segmentStart(name) === 0 || list(`${shard}/${name}`).length > 0);

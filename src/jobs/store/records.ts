@@ -31,6 +31,10 @@ import { callsFor } from '../../host/fs/file-calls.ts';
 type Output = TableFiles & Pick<SharedDirectory, 'examine' | 'hostPath' | 'prefetcher'>;
 type Status = EndedItem['status'];
 type Attempt = Pick<EndedItem, 'epoch' | 'item' | 'token'>;
+/**
+ * An item and the path of its record file or result table (`.jsonl`), relative to the output
+ * directory. The path is null if the item has no record.
+ */
 type Row = { readonly path: string | null; readonly item: string };
 
 const fileOf = ({ item }: Attempt, status: Status): string =>
@@ -131,6 +135,9 @@ export class ResultRecords {
   /**
    * Searches only the output directory, not the ledger. Returns null if no record of the attempt is
    * visible there.
+   *
+   * The tables are searched again after the files, because a record may move from its stage into a
+   * table while the files are being searched.
    */
   ofAttempt(attempt: Attempt, status: Status = 'done'): Result | null {
     const inNewLines = (): Result | null => {
@@ -237,6 +244,7 @@ export class ResultRecords {
     for (const tables of Object.values(this.#tables)) tables.expire();
   }
 
+  /** Looks only in the result tables and the item's current record file. */
   #published(attempt: Attempt, status: Status): Result | null {
     return this.#inTables(attempt, status) ?? this.#inFile(attempt, fileOf(attempt, status));
   }
@@ -254,6 +262,7 @@ export class ResultRecords {
     return isOf(attempt, record) ? record : null;
   }
 
+  /** Looks in every file that may hold the attempt's record, bypassing cached lookups. */
   #inFiles(attempt: Attempt, status: Status): Result | null {
     const { item, epoch, token } = attempt;
     const published = fileOf(attempt, status);

@@ -23,8 +23,9 @@ const PAUSE_MS = 20;
 export const IN_BIN = { file: 'file', list: 'list', folder: 'folder' } as const;
 
 /**
- * Removes the bin. Renaming it would not be enough, because another NFS client could still reach it
- * through its file handle.
+ * Removes the bin of the `gc` run whose ID is `removal`, and does nothing if that is undefined.
+ * Renaming the bin would not be enough, because another NFS client could still reach it through its
+ * file handle.
  */
 export const endRemoval = async (
   output: SharedDirectory,

@@ -9,8 +9,9 @@ import { readNeeded } from './needed.ts';
 import { endRemoval } from './removal-fence.ts';
 
 /**
- * `streamBytesMax` is the run's `--max-output`. If it is omitted, truncated output never counts as
- * lost.
+ * Creates the port for the output directory `output`. If `extendsIndex` is true, a search for lost
+ * results also updates the content index. `streamBytesMax` is the run's `--max-output`. If it is
+ * omitted, truncated output never counts as lost.
  */
 export const realStore = (
   { directory, clock }: LogPorts,

@@ -28,11 +28,14 @@ const SCANS_AT_ONCE = 8;
 const WINDOW_BYTES = 64 * 1024;
 const [ITEM_KEY, TOKEN_KEY] = [',"item":"', ',"token":'];
 const TOKEN_DIGITS_MAX = 16;
+/** The index grows in pages: typed arrays that each describe this many lines. */
 const PAGE_LINES = 4096;
 
 /**
- * The numbers that the index stores for each line. Lines in the same hash bucket form a linked
- * list: `previous` is the index of the previous line plus 1, or 0 if there is none.
+ * The position of each number that the index stores for a line. `high` and `low` are parts of the
+ * item's key (see `highOf`), and `table`, `offset` and `bytes` locate the line. Lines in the same
+ * hash bucket form a linked list: `previous` is the index of the previous line plus 1, or 0 if
+ * there is none.
  */
 const FIELD = { high: 0, low: 1, token: 2, table: 3, offset: 4, bytes: 5, previous: 6 } as const;
 const FIELDS = Object.keys(FIELD).length;
@@ -110,10 +113,12 @@ export function* readTables(
 
 interface Table {
   readonly path: string;
+  /** The table's position in `#tables`. */
   readonly number: number;
   indexedBytes: number;
   /** The byte offset at which the last synchronous update started to index new lines. */
   newFrom: number;
+  /** The most recently read part of the table, cached for reading nearby lines. */
   window: { readonly offset: number; readonly bytes: Buffer };
 }
 
@@ -127,6 +132,7 @@ export interface TableLine {
   readonly read: () => Result | null;
 }
 
+/** Reads a byte range of a table asynchronously. */
 export interface PartReader {
   part(path: string, offset: number, length: number): Promise<Buffer>;
 }
@@ -182,6 +188,8 @@ export class TableIndex {
     for (let wanted = SCAN_BYTES; ;) {
       const from = table.indexedBytes;
       const part = await reader.part(table.path, from, wanted);
+      // Another update indexed more of the table during the read, so start again from where it
+      // ended.
       if (table.indexedBytes !== from) continue;
       this.#addAll(table, part);
       if (part.length < wanted || wanted >= TABLE_BYTES_MAX) return;
@@ -252,6 +260,7 @@ export class TableIndex {
     const item = textAfter(line, ITEM_KEY, 64);
     const token = Number.parseInt(textAfter(line, TOKEN_KEY, TOKEN_DIGITS_MAX), 10);
     const bucket = bucketOf(item);
+    // Skip a damaged line, whose key or token cannot be parsed.
     if (Number.isNaN(bucket + token)) return;
     const start = (this.#lines % PAGE_LINES) * FIELDS;
     if (start === 0) this.#pages.push(new Uint32Array(PAGE_LINES * FIELDS));

@@ -61,6 +61,7 @@ import { describeLock } from '../../base/records/lock-names.ts';
 import { within } from '../../base/async/waiting.ts';
 import type { OutagePort } from '../../base/ports/outages.ts';
 
+/** Everything that an agent needs from its surroundings. */
 export interface AgentWorld {
   readonly clock: Clock;
   /** Tracks file server outages, so that they do not count towards an item's time limit. */
@@ -94,6 +95,7 @@ export interface AgentWorld {
   readonly reportOf?: (outcome: MasterOutcome) => object | null;
 }
 
+/** A request that is answered asynchronously. It is open until its answer has been sent. */
 type OpenRequest = AgentRequestOf<'publish' | 'map-wait' | 'unlock'> | GroupOperation;
 
 /** Recognizes an invalid line that was meant to be a collective (`exchange`) request. */
@@ -178,6 +180,7 @@ export class Agent {
   private readonly now = new AbortController();
   private readonly openRequests = new OpenRequests();
   private readonly withPublishSlot = limitTo(PUBLISHES_AT_ONCE);
+  /** The latest view's interface for remote calls. Null until the job is first open. */
   private calls: Calls | null = null;
   /** Resolves when the remote call interface (`Calls`) of the next view is available. */
   private nextCalls = deferred();
@@ -197,6 +200,7 @@ export class Agent {
    * status reflects that.
    */
   private isProgramOver = false;
+  /** Whether `--fail-fast` is ending this member because another member's program finished. */
   private hasOtherFinished = false;
   private readonly termination = deferred<number>();
 
@@ -435,6 +439,8 @@ export class Agent {
   private async leave({ finished }: AgentRequestOf<'leave'>): Promise<void> {
     const { group } = this;
     this.isProgramOver = finished !== undefined;
+    // Tell the program that it is losing its locks, and let the code that runs under them finish.
+    // If it still holds items, it keeps its locks until they are done (see `forwardEvent`).
     if (group !== null && group.locks.held.length > 0 && !this.pool.holdsItems) {
       this.pool.stopClaims();
       this.giveUpLocks();

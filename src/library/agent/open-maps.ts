@@ -10,7 +10,9 @@ import type { ClientPool } from './pool.ts';
 
 interface OpenMap {
   readonly calls: MapCall[];
+  /** The keys of the items that represent the calls. */
   readonly items: Set<string>;
+  /** Aborted when the map ends or this member stops taking items, to cancel a pending wait. */
   readonly closed: AbortController;
   /**
    * Delivers the outcomes of the map's calls. Set by the first `map-wait` request, after which no
@@ -80,6 +82,7 @@ export class OpenMaps {
     this.maps.set(map, open);
     open.calls.push(...calls);
     for (const { item } of calls) open.items.add(item);
+    // Claims nothing, but keeps the job from finishing while the map is open.
     this.pool.claimAmong(open.items, 0);
   }
 

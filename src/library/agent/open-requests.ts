@@ -16,6 +16,7 @@ export const OPEN_REQUESTS_MAX = 100_000;
  */
 const OPEN_CHARACTERS_MAX = 512 * 1024 * 1024;
 
+/** The number and total length of the open requests that share a limit. */
 class Load {
   count = 0;
   characters = 0;
@@ -28,6 +29,7 @@ class Load {
 interface OpenRequest {
   readonly wait: OperationWait;
   readonly load: Load | null;
+  /** The length of the request's line. */
   readonly characters: number;
 }
 

@@ -42,6 +42,7 @@ interface Held {
   readonly worker: number;
   readonly assignment: Assignment;
   readonly sinceMs: number;
+  /** Aborted when the attempt ends, to cancel the timers that would revoke the item. */
   readonly timer: AbortController;
 }
 
@@ -72,6 +73,7 @@ export class ClientPool implements WorkerPool {
   readonly takesNoneAhead = true;
   readonly bringsInputs = true;
   private readonly options: ClientPoolOptions;
+  /** The numbers of the workers that are neither ready nor holding an item. */
   private readonly unclaimed: number[];
   /** The workers that have been reported to the master as ready. */
   private readonly waiting = new Set<number>();
@@ -84,6 +86,11 @@ export class ClientPool implements WorkerPool {
   private readonly emptied = new Condition();
   private events: WorkerEvents | null = null;
   private readonly started = deferred<WorkerEvents>();
+  /**
+   * The value of the client's last `hold` request. True keeps the job open for more inputs, and
+   * false lets it finish. Null, the default, keeps it open unless the client is waiting on a plain
+   * claim.
+   */
   private hold: boolean | null = null;
   private ended = false;
   private gone = false;
@@ -138,6 +145,7 @@ export class ClientPool implements WorkerPool {
     this.matchWorkers();
   }
 
+  /** Asks the master to deliver the outcomes of a map's calls, once the pool has started. */
   follow(calls: readonly MapCall[]): Promise<FollowedMap> {
     return this.started.promise.then(({ follow }) => {
       invariant(follow !== undefined, 'the master must support map requests');
@@ -192,6 +200,7 @@ export class ClientPool implements WorkerPool {
     this.hold = hold;
   }
 
+  /** Passes an input that the client has published to the master, which adds it as an item. */
   bring(input: SubmittedInput): Promise<SubmitInputOutcome> {
     const bring = this.events?.bring;
     invariant(bring !== undefined, 'the master must support publishing inputs');

@@ -36,6 +36,10 @@ import { outageTimeoutOf } from '../../coordinator/members/outage-policy.ts';
 export const searchPathOf = ({ equipment }: HostOptions): null | undefined =>
   equipment?.setup === undefined ? undefined : null;
 
+/**
+ * The time that commands get to exit after SIGTERM. It is shortened, with a warning, if it does not
+ * fit within the run's time limit.
+ */
 const killGraceOf = (
   { killGraceMs, maxTime }: MasterOptions,
   log: Log,
@@ -51,12 +55,18 @@ const killGraceOf = (
   return { killGraceMs: fittingMs };
 };
 
+/**
+ * Builds the ports that find the programs and files on which the command depends, so that changes
+ * to them can be detected. The worker pool calls `onSetUp` with the environment that `--setup`
+ * produced, after which the programs are looked up again.
+ */
 const dependencyPorts = (
   options: MasterOptions,
   { equipment: { setup } = {} }: HostOptions,
 ): Pick<MasterPorts, 'programs' | 'versions'> & Required<Pick<PoolOptions, 'onSetUp'>> => {
   let changed: Readonly<NodeJS.ProcessEnv> | undefined;
   const { promise: setUp, resolve: markSetUp } = deferred();
+  // The files named PATH.* next to each `--with` path, such as its index.
   const companions = Object.values(options.shared ?? {}).flatMap(companionsOf);
   const findPrograms = (): Promise<Map<string, string>> =>
     programFiles(options.command, changed, options.workdir);

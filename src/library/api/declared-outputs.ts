@@ -11,6 +11,10 @@ import type { StepHostOptions } from '../options/host-options.ts';
 import type { OwnDirectories } from '../../jobs/pipelines/step.ts';
 import { inputFilterOf } from '../../host/inputs/files/filters.ts';
 
+/**
+ * Lists the paths that `--clean` must not remove. `what` describes a path in the error message, and
+ * `isWhole` also protects everything inside it.
+ */
 const protectedPathsOf = (
   { input, values, step }: StepHostOptions,
   { shared = {} }: MasterOptions,

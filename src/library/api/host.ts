@@ -61,6 +61,10 @@ export const directoriesOf = ({ output, dir }: HostOptions): OwnDirectories => (
   output: resolve(output),
 });
 
+/**
+ * Reports the identity and mount of a directory, so that the lock proof can detect that it was
+ * replaced or remounted. `label` names the directory in messages.
+ */
 const rootObserver = (label: string, path: string): RootObserver => ({
   label,
   observe: async () => {
@@ -85,6 +89,10 @@ export interface QualificationHostOptions {
 
 type HostSettings = QualificationHostOptions & { readonly output: string };
 
+/**
+ * Builds the ports that a master needs for membership and the lock proof. `outageTimeoutMs` is how
+ * long to wait for an unresponsive file server, or null if outages are not waited out.
+ */
 const controlPorts = (
   { dir, output, probeTimeoutMs, log = silentLog }: HostSettings,
   directory: RealDirectory,
@@ -263,6 +271,8 @@ const corpusPorts = (
   ports: ControlPorts,
   generateIncarnation: () => string,
 ): { corpusOf: MasterPorts['corpus']; nextIncarnation: () => string } => {
+  // This master has just written to the directory of registers, so that directory's timestamp
+  // reveals the file server's current time.
   const justWritten = ports.directory.hostPath(layout.registers);
   let { incarnation } = ports;
   let wasOpened = false;

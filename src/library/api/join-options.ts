@@ -19,6 +19,7 @@ type Flags = Record<string, unknown>;
  */
 type Option<T> = (value: T | undefined, earlier: Flags) => Flags;
 
+/** Defines an option that maps to the single flag `name`, optionally converting its value. */
 const flag =
   <T>(name: keyof JobFlags, convert = (value?: T): unknown => value): Option<T> =>
   (value) => ({ [name]: convert(value) });
@@ -28,6 +29,7 @@ const seconds = (ms?: number): number | undefined => (ms === undefined ? undefin
 const list = (values: readonly unknown[] = []): string | undefined =>
   values.length === 0 ? undefined : values.join(',');
 
+/** Appends the time limits for retries to the `--timeout` flag that `timeoutMs` produced. */
 const laterTimeouts: Option<readonly number[]> = (later, { timeout }) =>
   timeout === undefined ? {} : { timeout: list([timeout, ...(later ?? []).map(seconds)]) };
 

@@ -47,6 +47,11 @@ const V8_THREADS = '--v8-pool-size=2';
 
 const IDLE_POLL_MS = 100;
 
+/**
+ * Whether this member takes its rank and the group's size from a launcher. It does not if the
+ * options override the launcher, or in an interactive `srun --pty` shell, where the other tasks do
+ * not run this program.
+ */
 const isPlacedByLauncher = ({ size, join }: JoinOptions<unknown>): boolean =>
   size === undefined &&
   join !== true &&
@@ -107,6 +112,7 @@ const readMainProgram = (): MainProgram => {
   return { words: process.argv.slice(2), source: read.value ?? null };
 };
 
+/** Starts the agent as a child process, and talks to it over its standard input and output. */
 class ProcessChannel implements AgentChannel {
   private readonly child: Child;
 

@@ -22,6 +22,7 @@ import { copyJob, selectRequested, findStoredJob, type StoredJob } from './previ
 export interface ListedCopy {
   /** Null if the output directory holds no job yet. */
   readonly stored: StoredJob | null;
+  /** Gives access to the items in the copy, with all listed inputs selected. */
   readonly selector: Selector;
   /**
    * The state of each shard in the copy, but with the transaction number of the real ledger.
@@ -29,13 +30,19 @@ export interface ListedCopy {
    * transactions made in the copy do not exist.
    */
   readonly storedStates: readonly ShardState[];
+  /** The job's inputs and results, opened for a preview. */
   readonly corpus: RealCorpus;
   readonly inputs: readonly FoundInput[];
+  /** The inputs that a run would reject. */
   readonly refused: Preview['refused'];
   /** False if the upstream steps are missing results. */
   readonly isComplete: boolean;
 }
 
+/**
+ * Lists and selects the inputs. If `hashesLargeFiles` is false, files larger than SLOW_READ_BYTES
+ * are not hashed during the listing, to save time.
+ */
 export const listInCopy = async (
   host: HostOptions,
   options: MasterOptions,

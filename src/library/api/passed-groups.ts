@@ -27,6 +27,10 @@ const LITERAL_GROUPS_WARNING =
   'as they were in an earlier run of this job; ' +
   'to run the command once for each value, use a different --output';
 
+/**
+ * Whether the job has recorded a version of its command that includes `:::` and the values after
+ * it. `given` is the coordination directory, if the caller already knows it.
+ */
 const hasRunWithLiteralGroups = async (
   { operands, values }: Parsed,
   given?: string,

@@ -40,6 +40,8 @@ const isKnownUpToDate = async (
   output: string,
   { parts }: ResultListing,
 ): Promise<boolean> => {
+  // The digest of the successful attempts. It is not used if the listing shows old results of items
+  // that are waiting for a rerun (`retained`), because those need the plan.
   const attempts = parts.retained === undefined ? parts.digests?.attempts : undefined;
   if (attempts === undefined || (await readsOtherJobs(job))) return false;
   const files = new ContentIndex(job.directory, job.view.epoch).list();
@@ -58,6 +60,7 @@ const withoutState = ({ state: _state, stateReason: _reason, ...row }: ItemResul
 
 const withState = (row: ItemResult, plan: JobPlan): ItemResult => {
   const { state, reasons = [] } = (row.status === 'done' ? planIn(plan, row.item) : null) ?? {};
+  // An `undone` item was marked for a rerun that it no longer needs, so remove that state.
   if (state === 'up-to-date') return plan.undone.has(row.item) ? withoutState(row) : row;
   if (state === undefined || state === 'waiting' || state === 'failed') return row;
   const stateReason = reasonsText(reasons);
@@ -108,6 +111,10 @@ export interface PlannedListing {
   readonly plan: JobPlan | null;
 }
 
+/**
+ * Calls `list` and applies the job's plan to the listing, unless a cheaper check shows that no plan
+ * is needed.
+ */
 export const readPlannedListing = async (
   job: JobReader | null,
   list: (options: ListOptions) => Promise<ResultListing>,
@@ -121,6 +128,8 @@ export const readPlannedListing = async (
   const isLarge = countsOf((await job.ledger()).states).done >= INDEXED_ITEMS_MIN;
   const extendsIndex = isLarge && statSync(job.directory.root).uid === process.geteuid?.();
   const plan = await new PlanReader({ extendsIndex }).read(job, output);
+  // An item whose pending rerun is no longer needed still has its old result. If the listing left
+  // such results out, list again to include them.
   const upToDate = [...plan.undone].filter((item) => planIn(plan, item)?.state === 'up-to-date');
   if (upToDate.length > 0 && !listsRetained(options))
     listing = await list({ ...options, alsoRetained: new Set(upToDate) });

@@ -86,6 +86,7 @@ import {
 } from '../../runner/ledger/selection/abandoned-rerun.ts';
 import { restoreRetained } from '../../runner/ledger/rules/retained.ts';
 
+/** The size of a set of inputs, and a sample of their names. */
 export interface Names {
   count: number;
   /** The first few names, up to the `count` passed to `previewHost`. */
@@ -109,12 +110,11 @@ export interface RunPreview extends Preview {
     readonly notices: readonly PlanNotice[];
     /** The number of failed items that affect the exit status. */
     readonly failures: number;
+    /** The paths that could not be checked for changes. */
     readonly doubts: Doubts;
-    /**
-     * The placeholder values of the first few inputs. The next field, `paths`, holds what past
-     * attempts recorded about the paths in the command.
-     */
+    /** The placeholder values of the first few inputs. */
     readonly listed: readonly ListedValues[];
+    /** What past attempts recorded about the paths in the command. */
     readonly paths: JobPaths;
     /**
      * Paths whose timestamps show when the job started and when its commands ended. Null while any
@@ -220,6 +220,12 @@ const firstPending = (
   return firstOf(found);
 };
 
+/**
+ * Describes the items that the run would start. `first` holds the placeholder values of the first
+ * `count` items and the reason that each would run, and `toRun` is their total number. With
+ * `--makes`, the remaining items are also added to `planned`, so that all declared outputs are
+ * checked.
+ */
 const describePending = async (
   { states, owners }: EvaluatedJob,
   {
@@ -304,7 +310,9 @@ export interface EvaluatedJob {
   readonly ports: LedgerPorts;
   readonly epoch: string;
   readonly states: readonly ShardState[];
+  /** Which results are outdated or lost, and why. */
   readonly judgement: ResultsEvaluation;
+  /** Finds conflicts between items over the paths declared with `--makes`. */
   readonly owners: DeclaredOwners;
 }
 
@@ -361,6 +369,7 @@ export const copyJob = async (
 
 /**
  * Collects the data needed to determine each item's state. The job's inputs must already be listed.
+ * `shared` holds the `--with` paths that have changed.
  */
 export const planFactsOf = async (
   { ports, states, judgement }: EvaluatedJob,
@@ -379,6 +388,7 @@ const describePlan = async (
 ): Promise<Pick<NonNullable<RunPreview['job']>, 'notices' | 'failures' | 'doubts'>> => {
   const { scope, feedback, explore, rerun } = options;
   const { states, verdicts } = facts;
+  // Whether the advice may suggest `--only` and `--touch`, which these kinds of job do not support.
   const mayName = !feedback && explore === undefined && host.watch !== true;
   const isRequested = rerun === 'all' && scope === undefined;
   return {
@@ -388,6 +398,7 @@ const describePlan = async (
   };
 };
 
+/** Previews a run of an existing job, by replaying the start of the run on a copy of its ledger. */
 const previewInJob = async (
   stored: StoredJob,
   line: PreviewedRun,
@@ -401,6 +412,7 @@ const previewInJob = async (
   const { states, corpus, next } = await copyJob(stored, inputs);
   const timeMarks = countsOf(states).leased > 0 ? null : timeMarksOf(ports.directory, epoch, null);
   const before = { ...(await lastSelection(ports.directory, epoch)), items: selectedIn(states) };
+  // A run without input options continues the previous selection. Null if the run makes a new one.
   const last = corpus.namesInputs() ? null : before;
   if (last !== null) checkContinued(last);
   const selection = last?.selection ?? next;

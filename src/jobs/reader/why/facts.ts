@@ -75,6 +75,7 @@ const spacesOf = ({ dir, output }: JobDirs): FreeSpace[] =>
     return [{ path, freeBytes: bytesFree, freeFiles: inodesFree }];
   });
 
+/** The recent contents of each master's event log and command log, by master ID (incarnation). */
 interface Logs {
   readonly notes: ReadonlyMap<string, readonly Note[]>;
   readonly commands: ReadonlyMap<string, RecentCommands>;
@@ -125,6 +126,7 @@ const runningItems = ({ members }: View, logs: Logs, survey: LeaseSurvey | null)
     .toSorted((a, b) => b.runsMs - a.runsMs);
 };
 
+/** Returns one item that is waiting out its retry delay, if there is any. */
 const delayedItem = (survey: LeaseSurvey | null): DelayedItem | undefined => {
   for (const { pending, items } of survey?.states ?? [])
     for (const item of pending.delayed) {
@@ -206,7 +208,8 @@ const jobFacts = async (job: JobReader, onStep: OnStep): Promise<JobDiagnosis> =
 };
 
 /**
- * `onJob` receives the job's reader, whose ledger is already loaded when the returned promise
+ * Gathers the facts about the job in `dirs`. If there is a job, `onJob` receives its reader, so
+ * that the caller can reuse it: the reader's ledger is already loaded when the returned promise
  * resolves.
  */
 export const gatherFacts = async (

@@ -31,6 +31,7 @@ export interface RunningCommand {
 
 export interface RecentCommands {
   readonly running: readonly RunningCommand[];
+  /** How long the most recently ended commands ran, in milliseconds. */
   readonly durations: readonly number[];
   /** How the last command failed; null if it did not. */
   readonly lastFailure: string | null;
@@ -41,6 +42,7 @@ const recordsIn = <T>(lines: readonly string[], is: (value: unknown) => value is
   lines.map(parseJson).filter((value) => is(value));
 
 interface Job {
+  /** The coordination directory. */
   readonly root: string;
   readonly epoch: string;
 }
@@ -66,6 +68,10 @@ const failureOf = (end: End | undefined, lastError: string): string | null => {
   return printable(lastError === '' ? how : `${how}: ${lastError}`);
 };
 
+/**
+ * Reads the command log of the master whose ID is `incarnation`. In a log record, `at` is the time
+ * in milliseconds since the command started.
+ */
 export const commandsOf = ({ root, epoch }: Job, incarnation: string): RecentCommands => {
   const path = `${root}/${layout.log(epoch, incarnation)}`;
   const running = new Map<string, RunningCommand>();

@@ -27,7 +27,9 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 /** How long to wait for a heartbeat from a master that is trying to join. */
 const SILENT_MS = 1_500;
+/** How long to wait for a heartbeat from a member, in heartbeat intervals. */
 const BEATS_WATCHED = 1.5;
+/** The maximum number of registers to read when looking for masters that are waiting to join. */
 const ARRIVED_MAX = 256;
 
 export interface Watched {
@@ -84,6 +86,7 @@ const lockFiles = (directory: RealDirectory, epoch: string): string[] => {
   return (unlessFailing(() => readdirSync(path)) ?? []).map((name) => `${path}/${name}`);
 };
 
+/** Whether items keep failing on a master, according to its own register or root's summary. */
 const isFailing = (frames: readonly (Frame | null)[], rank: number): boolean =>
   frames[rank]?.work?.failing === true || frames[0]?.work?.all?.failing.includes(rank) === true;
 

@@ -33,7 +33,12 @@ const UNSEEN_MS_MAX = 10_000;
 class ResultBuffer {
   /** Selected items whose record or files are not yet visible on this host. */
   readonly unseen = new Map<string, EndedItem>();
+  /**
+   * Column values, by item, that have changed since the item ran without making its result
+   * outdated. They are reported instead of the values in the ledger.
+   */
   corrected: CorrectedValues = new Map();
+  /** Finished items outside the current selection, kept in case they are selected later. */
   readonly #unselected = new Map<string, EndedItem>();
   /** For each item, the lease token of the last result that was yielded. */
   readonly #yielded = new Map<string, number>();

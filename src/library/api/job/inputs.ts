@@ -11,6 +11,7 @@ const KINDS = ['input', 'eachLine', 'table', 'values', 'rows'] as const;
 
 export const INPUT_OPTIONS = [...KINDS, 'include', 'exclude', 'retryFailed'] as const;
 
+/** The validated inputs: the paths of the `input` option, or else a list or table of values. */
 export interface GivenSources {
   readonly paths: readonly string[];
   readonly values: Exclude<ValuesSpec, { kind: 'combinations' }> | null;

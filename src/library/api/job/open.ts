@@ -33,6 +33,11 @@ import { inputFilterOf } from '../../../host/inputs/files/filters.ts';
 export const OPEN_OPTIONS = ['dir', 'clusterKey', 'answerTimeoutMs', 'onMessage'] as const;
 const ANSWER_TIMEOUT_MS = 120_000;
 
+/**
+ * Returns a function that runs `wait` with a signal that fires after `timeoutMs`, or when `signal`
+ * does. The abort reason is a phrase such as "before the wait was aborted", which completes a
+ * message saying that the masters did not answer.
+ */
 const waitingFor =
   (timeoutMs: number, signal?: AbortSignal): SteeringClient['withinAnswerTimeout'] =>
   async (wait) => {
