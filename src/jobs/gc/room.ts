@@ -14,7 +14,10 @@ const DERIVED = /^(?:derived|overview\.[0-9]+\.json)$/;
 /** Files that no run needs, and that --retire would remove anyway. */
 const RETIRED = /^(?:logs|evidence|command-line\.json)$/;
 
-/** Call this only while no master is alive. */
+/**
+ * Removes the job's derived files and, if it is being retired, its logs and other inessential
+ * files. Call this only while no master is alive.
+ */
 export const makeRoom = async (
   { directory, clock, removeTree }: CollectionPorts,
   epoch: string,

@@ -40,6 +40,10 @@ interface LeasedStage extends TakenLease {
 const isMasterDirectory = (staged: string): boolean =>
   dirname(staged) === STAGE_DIRECTORY && isLegacyStageGroup(basename(staged));
 
+/**
+ * Whether a stage is kept (`stays`), removed (`goes`), or removed only after its lease has been
+ * revoked (`leased`).
+ */
 type StageDecision = 'stays' | 'leased' | 'goes';
 
 const decisionFor = ({ ledger }: Survey, { item, token }: TakenLease): StageDecision => {
@@ -82,6 +86,9 @@ const itemsOfExitedHolders = async (
   return new Set(stages.filter(isOfEnded).map(({ item }) => item));
 };
 
+/**
+ * Plans to revoke the leases of these stages, and then to remove each stage whose lease has ended.
+ */
 const planLeased = (plan: CollectionPlan, found: Survey, stages: readonly LeasedStage[]): void => {
   const { ports, budget } = plan;
   let revoked = new Set<string>();
@@ -128,9 +135,9 @@ const planMasterDirectory = (plan: CollectionPlan, directory: string): void => {
 };
 
 /**
- * `retired` lists the epochs whose ledgers will have been removed by the time these steps run.
- * Leased stages are removed after the others, because revoking a lease needs disk space and the
- * disk may be full.
+ * Adds the removal of unneeded stages to the plan. `retired` lists the epochs whose ledgers will
+ * have been removed by the time these steps run. Leased stages are removed after the others,
+ * because revoking a lease needs disk space and the disk may be full.
  */
 export const planStages = (
   plan: CollectionPlan,

@@ -33,6 +33,7 @@ import { inUse } from './retirement.ts';
 
 interface StoreOptions {
   readonly isDry: boolean;
+  /** `replaced`, `files` and `retire` are the command-line options of the same names. */
   readonly replaced: boolean;
   readonly files: boolean;
   readonly retire: boolean;
@@ -137,8 +138,8 @@ export class StoreCollection {
   }
 
   /**
-   * Waits until the last run's records are visible. Its masters have exited, but this client's
-   * directory listings may still be stale.
+   * Waits until the last run's records are visible. Its masters have exited, but on a network file
+   * system this client's directory listings may still be stale.
    */
   private async awaitVisible({ job }: Survey): Promise<void> {
     const { directory, output, clock, log } = this.ports;
@@ -193,6 +194,10 @@ export class StoreCollection {
         await endRemoval(output, clock, name.slice(-32));
   }
 
+  /**
+   * Records in the output directory which results are current, because retiring the job removes the
+   * ledger, which would otherwise tell.
+   */
   private async noteCurrent(found: Survey): Promise<void> {
     const { directory, output } = this.ports;
     const job = this.jobOf(found);

@@ -56,12 +56,17 @@ export class Removable {
 }
 
 const RECORD_NAME = /^[0-9a-f]{64}(?:-[0-9a-f]{12}-[0-9]+)?\.json$/;
+/**
+ * The stored {out} directory of a failed attempt that had too many files to list in its record.
+ * Captures the item and the lease token.
+ */
 const UNLISTED_NAME = /^([0-9a-f]{64})-[0-9a-f]{12}-([0-9]+)\.out$/;
 const CONTENT_NAME = /^(?:[0-9a-f]{32}){1,2}(?:\.damaged)?$/;
 
 export class StoreSurvey {
   /** The usage of everything that neither --files nor --replaced removes. */
   readonly kept = noUsage();
+  /** The files that --files and --replaced remove, respectively. */
   readonly files = new Removable();
   readonly replaced = new Removable();
   /** The epochs of the jobs that wrote the result records. */
@@ -70,19 +75,29 @@ export class StoreSurvey {
   unreadable = 0;
   private readonly output: RealDirectory;
   private readonly ahead: ReadAhead;
+  /** Undefined if the job has no ledger, as after it was retired. */
   private readonly epoch: string | undefined;
   private readonly states: readonly ShardState[];
+  /** The items that have been replaced as a whole, so that none of their results is kept. */
   private readonly replacedItems: ReadonlySet<string>;
   private readonly pickles: InputPickles;
   /** The items whose successful result in `results/` will be preserved. */
   private readonly published = new ShortKeys();
+  /** The attempts whose records were found and will be kept. */
   private readonly seen = new ShortKeys();
+  /**
+   * The content files that are referred to, grouped by the option that may remove them (`kept` if
+   * none may). A file may be in several groups; `classifyContent` picks the most protective.
+   */
   private readonly named = {
     kept: new ShortKeys(),
     files: new ShortKeys(),
     replaced: new ShortKeys(),
   };
   private names = 0;
+  /**
+   * Set only if files will really be freed. Finds the last line of a stdout, which is preserved.
+   */
   private lastLines: LastLines | undefined;
 
   private constructor(
@@ -98,7 +113,10 @@ export class StoreSurvey {
     this.pickles = new InputPickles(output.root);
   }
 
-  /** `job` is null if it was retired. */
+  /**
+   * Surveys the results in `output`. `job` is null if it was retired. Pass `freesFiles` if the
+   * caller will remove `files`, so that the last line of each freed stdout is read and preserved.
+   */
   static async of(
     job: JobReader | null,
     output: RealDirectory,
@@ -146,6 +164,10 @@ export class StoreSurvey {
     for (const line of linesOfTable(table)) yield parseResultOrNull(line);
   }
 
+  /**
+   * Classifies a file that holds one result record or a table of them. The file is kept if any of
+   * its records is.
+   */
   private classifyRecords(path: string, status: Stats): void {
     const name = basename(path);
     const isInHistory = path.startsWith(outputLayout.history);
@@ -189,11 +211,15 @@ export class StoreSurvey {
     else addUsage(this.kept, usage);
   }
 
+  /** Whether the attempt belongs to this job and the ledger shows no later one for its item. */
   private isLatest({ epoch, item, token }: AttemptIdentity): boolean {
     return epoch === this.epoch && token >= (stateIn(this.states, item)?.grants ?? 0);
   }
 
-  /** A successful result can be replaced only by another successful result. */
+  /**
+   * Whether a later attempt has replaced this result. A failure (a record with a `reason`) is
+   * replaced by any finished attempt, but a success only by another success.
+   */
   private isReplaced(record: Result, isInHistory: boolean): boolean {
     if (record.reason !== undefined) return this.hasSuccessor(record);
     if (this.isLatest(record)) return false;
@@ -203,11 +229,13 @@ export class StoreSurvey {
     );
   }
 
+  /** Whether a later attempt has finished the item. */
   private hasSuccessor(attempt: AttemptIdentity): boolean {
     const phase = stateIn(this.states, attempt.item)?.phase;
     return (phase === 'done' || phase === 'failed') && !this.isLatest(attempt);
   }
 
+  /** Notes a record that stays, and decides whether --files may free the files that it lists. */
   private keep(record: Result): void {
     const { item, reason } = record;
     const isDone =

@@ -46,11 +46,13 @@ export interface Survey {
   readonly requests: RequestState | null;
 }
 
+/** The IDs of the masters whose registers show that they have exited. */
 export const endedMasters = ({ registers }: Survey): Set<string> =>
   new Set(
     registers.filter(({ frame }) => hasMasterExited(frame)).map(({ incarnation }) => incarnation),
   );
 
+/** Whether a request that affects items, such as `add`, has yet to be applied to the ledger. */
 export const hasWaitingRequest = ({ requests, ledger }: Survey): boolean =>
   (requests?.lastOnItems ?? 0) > (ledger?.states[0]?.applied ?? 0);
 

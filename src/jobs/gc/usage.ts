@@ -15,6 +15,7 @@ const BLOCK_BYTES = 512;
 
 export const noUsage = (): DiskUsage => ({ bytes: 0, inodes: 0 });
 
+/** Adds to `sum` in place. A `factor` of -1 subtracts. */
 export const addUsage = (sum: DiskUsage, { bytes, inodes }: DiskUsage, factor = 1): void => {
   sum.bytes += factor * bytes;
   sum.inodes += factor * inodes;
@@ -26,7 +27,9 @@ export const diskUsageOf = ({ blocks }: Stats | BigIntStats): DiskUsage => ({
 });
 
 /**
- * Does not follow symbolic links. Skips entries that are unreadable or whose paths are too long.
+ * Measures `root` and everything under it, without following symbolic links. Skips entries that are
+ * unreadable or whose paths are too long. `isOmitted` receives each path with `root` removed from
+ * its start, such as "/a/b", and returns true to skip that subtree.
  */
 export const measureTree = async (
   root: string,

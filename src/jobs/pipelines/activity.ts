@@ -22,8 +22,10 @@ export interface JobActivity {
    * request that affects items.
    */
   readonly position: string;
+  /** Null, like `state`, if no run has started the job. */
   readonly job: JobReader | null;
   readonly state: JobState | null;
+  /** What `flockstep submit` has stored. Null if the job was never submitted. */
   readonly submission: StoredSubmission | null;
 }
 
@@ -48,6 +50,10 @@ const isAhead = async (submission: StoredSubmission, job: JobReader | null): Pro
   return submission.isUnlisted || (await submission.readEnd())?.code !== '';
 };
 
+/**
+ * Classifies a submitted job that has no running master, from the batch system's queue. A job that
+ * has deferred its request for nodes counts as queued while one of its upstream steps is active.
+ */
 const kindInQueue = async (submission: StoredSubmission): Promise<JobActivity['kind']> => {
   if (await submission.isPaused()) return 'paused';
   const { running, waiting, reasons, trouble } = await allocationsOf(submission, QUEUE_AGE_MS);

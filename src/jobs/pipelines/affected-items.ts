@@ -10,6 +10,7 @@ export type WhyAffected = (input: InputFacts) => string | undefined;
 
 /** The results of an upstream job that its next run will replace. */
 export interface ReplacedResults {
+  /** Keyed by item name. `reason` explains why the result will be replaced. */
   readonly items: Map<string, Pick<Named, 'parameters'> & { readonly reason: string }>;
   /**
    * Set if rerunning the upstream steps may add or remove items, and gives the reason. That can
@@ -46,12 +47,16 @@ const byGroup = (
     reasons.get(columnValueIn(parameters, groupBy)) ?? reasons.get(undefined) ?? whyOtherItems;
 };
 
+/** Treats every result as affected, for a step whose items cannot be matched to upstream items. */
 const forAll = ({ items, whyOtherItems }: ReplacedResults): WhyAffected => {
   const [first] = items.values();
   return () => first?.reason ?? whyOtherItems;
 };
 
-/** Null if the upstream job in `link` does not affect the step's results. */
+/**
+ * Returns a function that explains why one of the step's results is outdated by the changes in the
+ * upstream job `link`. `record` describes the step. Null if that job has no changes.
+ */
 export const whyAffected = (
   replaced: ReplacedResults,
   record: StepRecord,

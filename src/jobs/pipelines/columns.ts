@@ -39,8 +39,9 @@ const knownItemsOf = async ({ directory }: EarlierJob, count: number): Promise<K
 };
 
 /**
- * `rows` are the step's own input values, such as those after `:::`, and `used` are the names of
- * the placeholders in its command line. Throws E_USAGE.
+ * Builds the step's items from the upstream items known so far, only to detect usage errors. `rows`
+ * are the step's own input values, such as those after `:::`, and `used` are the names of the
+ * placeholders in its command line. Throws E_USAGE.
  */
 export const checkColumns = async (
   step: ResolvedStep,
@@ -52,6 +53,7 @@ export const checkColumns = async (
     ? undefined
     : used.find((name) => !/^(?:\d+|out|scratch)[/.]*$/.test(name));
   if ((groupBy ?? nameTemplate ?? rows ?? shared[0] ?? column) === undefined) return;
+  // One item per job is enough to check the columns. A name template is checked against them all.
   const count = nameTemplate === undefined ? 1 : Infinity;
   const [first = [], ...others] = await Promise.all(from.map((job) => knownItemsOf(job, count)));
   const partners = others.map((items) => new Map(items.map((item) => [item.name, item])));

@@ -23,11 +23,13 @@ import { namesText } from './problems.ts';
 import type { UsesColumn } from './used-columns.ts';
 
 export interface CorrectionSources {
+  /** Adds the key that the input has in the job, which also covers the `--with` inputs. */
   readonly withKey: (input: FoundInput) => Promise<FoundInput>;
   readonly findUsedColumns: () => Promise<UsesColumn>;
 }
 
 interface DoneItem {
+  /** The digest of the item's column values and upstream outputs when it ran. */
   readonly content: string;
   readonly parameters: Parameters;
 }
@@ -51,6 +53,7 @@ export class Corrections {
   private readonly sources: CorrectionSources;
   /** The reused done items, with their new values, by key. */
   private readonly reused = new Map<string, StepItem>();
+  /** The unused columns whose values have changed, for the warning. */
   private readonly columns = new Set<string>();
   private done: ReadonlyMap<string, DoneItem> | undefined;
   private usesColumn: UsesColumn | undefined;

@@ -84,6 +84,7 @@ export class CutStreams {
   private count = 0;
   private wasRead = false;
 
+  /** The failure message, which names the first truncated stream and counts the others. */
   get cause(): string {
     const others = this.count > 1 ? `, like ${this.count - 1} more` : '';
     return `${this.first} is cut${others} (${REMEDY_FOR_CUT})`;

@@ -31,6 +31,7 @@ class FileHistory {
   /** The number of hard links to the file that this master's attempts have created. */
   links = 0;
   private readonly path: string;
+  /** The cached verification, and the file's status when it began. */
   private read: {
     readonly status: BigIntStats;
     readonly fault: Promise<ContentFault | null>;
@@ -66,6 +67,7 @@ export class FileHistories {
 
 interface Linked {
   readonly label: string;
+  /** The file's status just after it was linked, before the command started. */
   readonly before: BigIntStats | null;
   readonly history: FileHistory;
   /** The value of `history.links` just after this link was made. */
@@ -93,7 +95,10 @@ export class DamageCheck {
     this.histories = histories;
   }
 
-  /** Resolves to null if the file is intact, otherwise to a description of the problem. */
+  /**
+   * Checks a file that is about to be linked. Its content is read only if its metadata differs from
+   * that in the result record. Resolves to null if it is intact, otherwise to the problem.
+   */
   async beforeLink({ path, size, attributes }: StoredFile): Promise<ContentFault | null> {
     const status = await freshStatusAsync(path);
     const isAsStored =

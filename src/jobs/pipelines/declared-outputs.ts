@@ -25,6 +25,10 @@ import type { Protected } from '../../host/inputs/paths/clean-paths.ts';
  */
 type PlacesOf = (result: AttemptResult, item: string) => string[][];
 
+/**
+ * A done upstream item's declared output. `made` describes the paths as its command left them, and
+ * `places` holds the result of `PlacesOf`.
+ */
 interface Declared extends Required<
   Pick<AttemptResult, 'name' | 'startedAt' | 'durationMs' | 'made'>
 > {
@@ -44,6 +48,7 @@ export class UpstreamDeclaredOutputs {
   private readonly workingDirectory: string;
   private readonly placesOf: PlacesOf;
   private readonly follower: LedgerFollower;
+  /** Lets concurrent callers share one poll of the ledger. The values added to it are ignored. */
   private readonly polls = new Batcher(() => this.poll());
   private readonly byItem = new Map<string, Declared>();
   /** The places that `overlapping` has not yet put into its index. */
@@ -82,6 +87,7 @@ export class UpstreamDeclaredOutputs {
       // have created its paths.
       const isExpanded = declared.items !== undefined && result.cause === undefined;
       const expanded = isExpanded ? declaredBy(result, item) : [];
+      // Only paths of kind `own`, which belong to this item alone, are checked.
       const all = [...recorded, ...expanded.filter(({ kind }) => kind === 'own')];
       return declared.makes.map((template) => [
         ...new Set(all.filter((each) => each.template === template).map(({ path }) => path)),

@@ -32,6 +32,7 @@ import { TO_REMAKE } from '../../base/records/items/failure-reasons.ts';
  */
 const SETTLED_MS = 600_000;
 
+/** Appends advice on how to regenerate the upstream job's result to the message `text`. */
 export const withRemakeAdvice = async (
   text: string,
   job: EarlierJob,

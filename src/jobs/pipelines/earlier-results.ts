@@ -40,11 +40,13 @@ import { invariant } from '../../base/errors/assert.ts';
 import { shardOf } from '../../runner/ledger/rules/ledger.ts';
 import { hasStoredFiles, readLinkTargets } from './earlier-files.ts';
 
+/** An item's name and column values. */
 export interface Named {
   readonly name: string;
   readonly parameters: Parameters;
 }
 
+/** One finished item of the upstream job. */
 export interface UpstreamRow extends Named {
   readonly epoch: string;
   readonly item: string;
@@ -58,16 +60,20 @@ export interface UpstreamRow extends Named {
    * different inputs with the same name do not.
    */
   readonly origin: string;
+  /** When its input file last changed under --watch, which orders the file's versions; else "0". */
   readonly watchedNs: string;
   readonly isFailed: boolean;
   /** The `--makes` paths, which count as output just like the stored files. */
   readonly made: readonly MadePath[] | undefined;
+  /** Whether the item is in the upstream job's latest selection. */
   isCurrent: boolean;
   /** The digest of the item's output. Null until the whole result is visible. */
   output: string | null;
 }
 
+/** What a step found in an upstream job once it had finished reading it. */
 export interface Conclusion {
+  /** Identifies the state in which the job was read, so that later changes can be detected. */
   readonly read: StepEnd['read'][number];
   readonly problems: readonly Problem[];
   /** The items that have no result because of a failure in this job or further upstream. */
@@ -119,10 +125,13 @@ export class EarlierResults {
   private readonly records: ResultRecords;
   private readonly rows = new Map<string, UpstreamRow>();
   private readonly byKey = new Map<string, UpstreamRow[]>();
+  /** The current, successful items whose output digest has yet to be computed. */
   private readonly unread = new Set<UpstreamRow>();
+  /** The column values that the job has updated without rerunning their items (corrections.ts). */
   private corrected: CorrectedValues = new Map();
   /** The ledger position at which `corrected` was read. */
   private correctedAt = '';
+  /** Whether the ledger, as read so far, reflects the job's latest selection. */
   private isCurrent = false;
   private hasWarnedOfCut = false;
   private idleSinceMs: number | null = null;
@@ -215,6 +224,7 @@ export class EarlierResults {
     }
   }
 
+  /** Whether a job that has looked inactive for `idleMs` will really produce no more results. */
   private isEndCertain({ kind, job, state, submission }: JobActivity, idleMs: number): boolean {
     // Wait before trusting a missing job or an empty batch queue, because a `run` or `submit` may
     // be just starting.
@@ -222,6 +232,7 @@ export class EarlierResults {
     const isOver = (): boolean => job === null || this.members.isOver(job.view);
     if (state?.phase !== 'done') return isOver();
     if (hasUnendedMaster(state) && !isOver()) return false;
+    // The job is done, but give its remaining results time to become visible on this host.
     return !this.isCurrent || this.unread.size === 0 || idleMs >= VISIBILITY_TIMEOUT_MS;
   }
 
@@ -298,6 +309,7 @@ export class EarlierResults {
     return outputDigest(record, output, targets);
   }
 
+  /** Returns the text that follows the job's name in a message. Null if the job has finished. */
   private whyUnfinished(activity: JobActivity): string | null {
     const { kind, state, submission } = activity;
     if (isJobActive(activity)) return `is still ${kind}`;
@@ -320,6 +332,7 @@ export class EarlierResults {
     return `stopped with ${plural(left, 'item')} left: ${namesText(names, left)}`;
   }
 
+  /** Reads the items that the upstream job itself lacked, because of failures further upstream. */
   private async missingBefore(): Promise<Iterable<Named>> {
     const { name, directory } = this.job;
     const digest = (await readStep(directory))?.end?.missing;
@@ -363,7 +376,8 @@ export class EarlierResults {
 
   /**
    * Summarizes what was read from the upstream job, its problems, and its items without a result.
-   * Call this after the last poll. Throws E_EARLIER_GONE.
+   * Call this after the last poll. `mayWrite` allows it to discard the job's index of stored files
+   * (see `adviceForLost`), and is false in a dry run. Throws E_EARLIER_GONE.
    */
   async conclude({ mayWrite }: { readonly mayWrite: boolean }): Promise<Conclusion> {
     const { name, directory } = this.job;

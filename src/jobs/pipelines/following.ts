@@ -17,11 +17,14 @@ export interface ScanContext {
   readonly directory: string;
   /** Null in a dry run, which neither waits nor writes. */
   readonly storage: StepStorage | null;
+  /** The step's own job, if it exists. */
   readonly job: EnteredJob | null;
   readonly log: Log;
   /** Prints each distinct warning once, even with --quiet. */
   readonly warn: (text: string) => void;
+  /** This master's share of the inputs to list, with the scan's abort signal and callbacks. */
   readonly share: ScanShare;
+  /** Runs a file operation, and retries it after a file server outage. */
   readonly persist: NonNullable<ScanShare['persist']>;
 }
 

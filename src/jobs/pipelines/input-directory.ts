@@ -70,7 +70,8 @@ type CreatedDirectory =
 
 /**
  * Polls for a file that another host has already seen, and which should therefore become visible
- * here soon. Throws on timeout.
+ * here soon. `poll` returns null until then, and is told when it is called for the last time. On
+ * timeout, throws a `Refusal` that names the file as `what`.
  */
 export const awaitVisible = async <T>(
   what: string,
@@ -110,6 +111,7 @@ const PARTS_PER_BATCH = 128;
 export class InputDirectories {
   private readonly step: Pick<ResolvedStep, 'from'>;
   private readonly storage: StepStorage;
+  /** The name of each upstream job's subdirectory. Empty if there is only one job. */
   private readonly labels: readonly string[];
   private readonly records = new Map<EarlierJob, ResultRecords>();
   private readonly declaredIn = declaredOutputsOpener();
@@ -134,6 +136,7 @@ export class InputDirectories {
   }
 
   /**
+   * Builds an item's input directory at `path`, from the upstream results that `from` refers to.
    * Stops early, leaving the directory incomplete, once `isOver` returns true. Throws
    * E_EARLIER_GONE.
    */
@@ -206,6 +209,7 @@ export class InputDirectories {
     return withRemakeAdvice(text, refusal.job, loss.state);
   }
 
+  /** Reads the members of a gathered group. An ordinary item counts as a group of one. */
   private async membersOf(from: References): Promise<Iterable<ResultGroupMember>> {
     const list = from[0]?.list;
     if (list === undefined) return [{ folder: '', from }];
@@ -214,6 +218,10 @@ export class InputDirectories {
     );
   }
 
+  /**
+   * Waits until an upstream result's record and files are visible, and returns the record with the
+   * targets of its symbolic links. Null if the item produced no output and so has no record.
+   */
   private async recordOf(
     job: EarlierJob,
     { epoch, item, token }: References[number],

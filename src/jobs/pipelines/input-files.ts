@@ -30,16 +30,20 @@ export class Refusal extends Error {}
 
 type SizedContent = Content & { readonly size: number };
 
+/** The state of one input directory while it is being built. */
 export interface InputDestination {
   readonly tree: InputTree;
   readonly damage: DamageCheck;
+  /** Tracks the upstream stdout files that --max-output truncated. */
   readonly cut: CutStreams;
   /**
    * Large files are copied one at a time. Each copy ties up a thread for a long time and is limited
    * by bandwidth, so concurrency would not help.
    */
   readonly largeCopies: SerialQueue;
+  /** Collects the paths of the files created, so that they can be removed without a listing. */
   readonly files: string[];
+  /** Collects the upstream `--makes` paths that were edited after their commands ran. */
   readonly edited: string[];
 }
 
@@ -50,6 +54,7 @@ export interface UpstreamPart {
   readonly reference: References[number];
 }
 
+/** An upstream result whose record has been read. `record` is null if it has no output. */
 export interface ResolvedPart extends UpstreamPart, ItemLayout {
   readonly record: Result | null;
   readonly edited: readonly string[];
@@ -124,6 +129,10 @@ const planFiles = (
   });
 };
 
+/**
+ * Writes the files and directories of these results. Skips the remaining files once `isOver`
+ * returns true.
+ */
 export const putParts = async (
   parts: readonly ResolvedPart[],
   target: InputDestination,

@@ -50,6 +50,10 @@ export class InputTree {
     this.making.delete(path);
   }
 
+  /**
+   * Creates a directory at an absolute path, or accepts an existing one. With `mayLackParent`, also
+   * creates missing ancestors.
+   */
   private async make(path: string, mayLackParent = true): Promise<void> {
     try {
       await this.calls.mkdir(bytesOfText(path));

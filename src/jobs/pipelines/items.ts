@@ -20,10 +20,15 @@ import type { ResolvedStep } from './step.ts';
 /** The results that share a name, one from each upstream job. */
 export type MatchedResults = readonly [UpstreamRow, ...UpstreamRow[]];
 
+/**
+ * Identifies an item's input, with one entry per upstream job: either a single result or, for a
+ * group, the digest of its stored member list.
+ */
 export type References = NonNullable<FoundInput['from']>;
 
 /** One entry in the stored list of a group's members. */
 export interface ResultGroupMember {
+  /** The subdirectory of `{}` that receives this member's files. */
   readonly folder: string;
   readonly from: References;
 }

@@ -64,6 +64,7 @@ export interface PlanOptions extends FactOptions {
   readonly earlierBytesMax?: (items: number) => number;
 }
 
+/** The part of a plan that comes from upstream runs that the step has not read yet. */
 type Unread = Pick<JobPlan, 'returning' | 'values' | 'hasAllResults' | 'whyOtherItems'> &
   Partial<Pick<JobPlan, 'unlisted'>>;
 
@@ -80,6 +81,7 @@ export const planIn = ({ facts }: ComparedJob, item: string): ItemPlan | null =>
   return state === undefined ? null : planItem(item, state, facts);
 };
 
+/** Records a reason of this kind for each current item for which `why` returns a text. */
 const addReasons = (
   { job, facts }: ComparedJob,
   kind: Reason['kind'],
@@ -194,6 +196,7 @@ export class PlanReader {
     return plan;
   }
 
+  /** Completes a job's plan by adding the changes in its upstream steps and `--with` inputs. */
   private async withEarlierSteps(own: ComparedJob, name: string): Promise<JobPlan> {
     const { directory } = own.job;
     const [earlier, unreadable]: [JobPlan[], string[]] = [[], []];

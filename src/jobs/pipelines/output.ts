@@ -16,7 +16,8 @@ const NAMES = new ExportNames([{ item: ITEM_DIRECTORY, name: ITEM_DIRECTORY }]);
 
 /**
  * Returns the files and directories that represent a result under `directory`. The layout is the
- * same as that of `--export`, but without `stderr`.
+ * same as that of `--export`, but without `stderr`. `output` is the output directory of the
+ * result's job, and `record` is null if the command produced no output.
  */
 export const layoutOf = (
   record: Result | null,

@@ -59,6 +59,11 @@ export const reusesResults = (plan: JobPlan): boolean =>
       returnsTo !== undefined && planIn(plan, item)?.state === 'up-to-date',
   );
 
+/**
+ * Returns the messages about one job's own results. `isEarlier` means that the job is upstream of
+ * the one that the user asked about. Changes that it inherits from further upstream are then left
+ * out, because they are reported for the step where they arose.
+ */
 const ownMessages = async (plan: JobPlan, isEarlier: boolean): Promise<PlanMessage[]> => {
   const { job, facts, name, otherLists, unlisted } = plan;
   const mustSelect = isEarlier && (plan.hasAllResults || reusesResults(plan));

@@ -94,6 +94,10 @@ export const itemOutcomesDigest = async (
   return hash('sha256', JSON.stringify(facts));
 };
 
+/**
+ * Whether an upstream job may have changed since a step read it. `read` is what the step recorded
+ * about the job at that time.
+ */
 const hasChanged = async (
   earlier: RealDirectory,
   read?: StepEnd['read'][number],
@@ -130,6 +134,10 @@ export const unreadLinks = async (
   return links;
 };
 
+/**
+ * Reports each step, among this one and its ancestors, that has not read the latest run of an
+ * upstream job. `seen` holds the coordination directories already visited.
+ */
 export const outdatedSteps = async (
   directory: RealDirectory,
   name = THIS_STEP,

@@ -19,6 +19,7 @@ import type { Named } from './earlier-results.ts';
 import { PARAMETERS_MAX, type StepItem } from './items.ts';
 import type { ResolvedStep } from './step.ts';
 
+/** The number of a numbered column such as {2}, or 0 for a named one. */
 const numberOf = (column: string): number => (/^[1-9][0-9]*$/.test(column) ? Number(column) : 0);
 
 /**

@@ -20,12 +20,18 @@ interface Sources extends ItemSources {
    * null if the scan was aborted.
    */
   readonly versions: () => Promise<SharedVersions | null>;
+  /** Called on the root master with the upstream problems, once the scan has found them all. */
   readonly onProblems: (problems: readonly Problem[]) => void;
+  /** Lists the job's own files or values, for a step without `--from`. */
   readonly own: () => AsyncIterable<ScanEntry>;
 }
 
 const NO_FINDINGS: Findings = { read: [], problems: [], missing: [] };
 
+/**
+ * Stores the step's record for this selection. `end` is the state in which the upstream jobs were
+ * found, and is absent until the scan has finished.
+ */
 const store = async (
   { step, storage, job, persist }: ScanContext,
   versions?: SharedVersions,

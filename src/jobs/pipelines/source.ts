@@ -45,6 +45,11 @@ import { resolveFinalLink, isCoordination } from '../reader/locate.ts';
 import { readStep, type Problem } from '../reader/step-record.ts';
 import { NOT_COUNTED } from '../../base/records/items/failure-reasons.ts';
 
+/**
+ * Returns a function to call with each item's column values. It warns about shell syntax in them
+ * and, for the first item with values, about placeholders that match no column. `namesFile` tells
+ * whether a value is the path of an existing file.
+ */
 const valuesChecker = (
   source: CommandSource,
   log: Log,
@@ -91,6 +96,9 @@ interface Host extends Pick<ScanContext, 'step' | 'log' | 'warn'>, OwnDirectorie
   versions?: SharedVersions | null;
 }
 
+/**
+ * For a dry run, lists the upstream problems and the `--with` inputs changed since the last run.
+ */
 const previewOf = async ({
   step,
   directory,
@@ -113,6 +121,7 @@ const previewOf = async ({
   };
 };
 
+/** A step attached to one job. `epoch` is null in a dry run. */
 class StepInJob implements EnteredStep {
   readonly job: EnteredJob | null;
   private readonly host: Host;
@@ -137,6 +146,7 @@ class StepInJob implements EnteredStep {
     return (this.opened ??= { directory: openCoordinationForReading(host.directory), epoch });
   }
 
+  /** Lists the step's items. `own` lists the job's own files or values, without `--from`. */
   async *scan(share: ScanShare, own: Scan): AsyncGenerator<ScanEntry> {
     const { host, job } = this;
     const { persist = (action) => action() } = share;
@@ -172,6 +182,7 @@ class StepInJob implements EnteredStep {
     return this.tag === null ? input : withTag(input, this.tag, this.job);
   }
 
+  /** Prepares an attempt's `--with` paths and, if `results` is given, its input directory. */
   async layOut(
     item: string,
     results: ResultsToLayOut | undefined,

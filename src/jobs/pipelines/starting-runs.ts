@@ -21,6 +21,7 @@ import { unlessFailing } from '../../base/errors/expected-failures.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
 const POLL_INTERVAL_MS = 250;
+/** How long a wait may last before the user is told about it. */
 const SILENT_MS = 2_000;
 
 /**
@@ -55,6 +56,7 @@ export const awaitStartingRuns = async (
     const timer = setTimeout(() => notify(text), SILENT_MS);
     return wait.finally(() => clearTimeout(timer));
   };
+  // A process that started at about the same time as this one may not have left its marker yet.
   for (const other of startedTogether())
     await announcing(
       awaitMark(other),

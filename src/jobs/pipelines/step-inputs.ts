@@ -37,6 +37,7 @@ export interface ItemSources extends CorrectionSources {
   readonly onValues: (parameters: Parameters) => void;
 }
 
+/** The combined conclusions about all `--from` jobs. `read` has one entry per job. */
 export interface Findings extends Omit<Conclusion, 'read'> {
   readonly read: StepEnd['read'];
 }
@@ -54,10 +55,13 @@ export class StepScan {
   private readonly context: ScanContext;
   private readonly sources: ItemSources;
   private readonly earlier: readonly EarlierResults[];
+  /** The name of each upstream job's subdirectory in `{}`. Empty if there is only one job. */
   private readonly labels: readonly string[];
   private readonly corrections: Corrections;
+  /** The IDs of the results and groups that have already been turned into items. */
   private readonly offered = new Set<string>();
   private readonly problems: Problem[] = [];
+  /** The items or groups that cannot run, because an upstream result is missing. */
   private missing: Named[] = [];
 
   constructor(context: ScanContext, sources: ItemSources) {
@@ -102,6 +106,7 @@ export class StepScan {
     return { read, problems: this.problems, missing };
   }
 
+  /** Yields the items for the results of the latest poll, unless the step gathers them. */
   private async *offerNews(product: Product): AsyncGenerator<ScanEntry> {
     const { gathers, groupBy } = this.context.step;
     const matches: MatchedResults[] = [];

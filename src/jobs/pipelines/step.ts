@@ -29,6 +29,7 @@ import { listEntries } from '../../host/fs/listing.ts';
 import { isJobDirectory } from '../../host/inputs/files/job-directories.ts';
 import { realPathOf } from '../../host/fs/paths.ts';
 
+/** The options that determine how upstream results become items, such as --group-by. */
 export type Grouping = Omit<StepRecord, 'from' | 'with' | 'tables' | 'end'>;
 
 export interface StepOptions extends Grouping {
@@ -37,6 +38,10 @@ export interface StepOptions extends Grouping {
   readonly shared?: readonly Pick<Shared, 'name' | 'given'>[];
 }
 
+/**
+ * An upstream job, which messages call an earlier step. `name` is its path as the user typed it,
+ * `directory` its coordination directory, and `output` its output directory.
+ */
 export interface EarlierJob {
   readonly name: string;
   readonly directory: RealDirectory;
@@ -53,6 +58,7 @@ export interface Shared {
   readonly job: EarlierJob | null;
 }
 
+/** A table file that the step reads, and the digest of its content. */
 export interface StepTable extends Pick<Shared, 'given' | 'path'> {
   readonly sha256: string;
 }
@@ -143,8 +149,9 @@ const awaitJob = async (name: string): Promise<EarlierJob> => {
 };
 
 /**
- * Even a new job can create a cycle, if it reuses the path of a deleted job that others still refer
- * to.
+ * Throws E_USAGE if the upstream job reads, directly or not, the job whose coordination directory
+ * is `dir`. Even a new job can create such a cycle, if it reuses the path of a deleted job that
+ * others still refer to. `option` is the command-line option to name in the message.
  */
 const checkNoCycle = async (
   { name, directory }: EarlierJob,
@@ -158,6 +165,7 @@ const checkNoCycle = async (
     refuseUsage(`${option} creates a cycle: ${name} reads ${cycle.names.join(', which reads ')}`);
 };
 
+/** The step's own coordination directory and output directory. */
 export interface OwnDirectories {
   readonly directory: string;
   readonly output: string;
@@ -293,6 +301,10 @@ export const continuedStep = async (dir: string): Promise<ResolvedStep | null> =
   return record.from.length === 0 ? null : stepOfRecord(directory, record);
 };
 
+/**
+ * Converts a step to the record that is stored in its coordination directory, `own`. Paths are also
+ * stored relative to that directory, so that the pipeline can be moved as a whole.
+ */
 export const recordOf = (
   step: ResolvedStep,
   own: RealDirectory,

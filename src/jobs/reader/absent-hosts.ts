@@ -18,6 +18,7 @@ import type { AbsentHost } from './rules/why.ts';
 import { listIncarnationFiles } from './liveness.ts';
 
 const VIEWS_MAX = 32;
+/** How many masters that arrived but never became members are checked for a rejection. */
 const CANDIDATES_MAX = 64;
 const SHOWN_MAX = 64;
 

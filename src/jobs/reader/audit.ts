@@ -105,9 +105,11 @@ export interface Audit {
   readonly isSelected?: (item: string) => boolean;
   /** The number of results. Null if the output directory was not checked. */
   readonly results: number | null;
+  /** `root` tells whether a finding's path is in the coordination or the output directory. */
   readonly findings: readonly (ResultFinding & { readonly root: 'dir' | 'output' })[];
 }
 
+/** Names that start with a dot, such as those of temporary files, are not audited. */
 const isOwnName = (name: string): boolean => !name.startsWith('.');
 
 /**
@@ -303,6 +305,7 @@ function* auditLedger(
   return { states, findings };
 }
 
+/** Replays one shard, starting from the `empty` state, and reports its damaged or stray files. */
 function* auditedShard(
   directory: SharedDirectory,
   empty: ShardState,
@@ -367,6 +370,7 @@ function* auditedShard(
   return { state: audited.state, findings: [...findings, ...older] };
 }
 
+/** Decodes the shard's snapshot with this number, or returns the reason why it cannot be used. */
 const restoredAt = (
   directory: SharedDirectory,
   { epoch, shard, shards }: ShardState,
@@ -500,10 +504,12 @@ function* auditResults(
   return { count: visible.size + inLedger, findings: [...findings, ...pickles.findings()] };
 }
 
+/** What a published result is checked against. */
 interface Expected {
   readonly item: string;
   readonly epoch: string;
   readonly states: Shards;
+  /** The epochs of the jobs that were retired from this coordination directory. */
   readonly retired: ReadonlySet<string>;
   readonly output: Output;
   readonly exists: (sha256: string) => boolean;
@@ -513,8 +519,8 @@ interface Expected {
 }
 
 /**
- * Null if the result belongs to a retired job. Such results legitimately remain in the output
- * directory.
+ * Reads and checks one result record. Null if the result belongs to a retired job, because such
+ * results legitimately remain in the output directory.
  */
 const resultFindings = (
   path: string,

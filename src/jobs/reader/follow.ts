@@ -46,10 +46,12 @@ const COVERAGE_MS = 2_000;
 const MEMBER_STATES_MS = 2_000;
 
 export class JobFollower {
+  /** The result of `mayContinue` when the full state was last read. */
   private hasSuspended = false;
   private job: JobReader;
   private latest: JobState;
   private latestAtMs: number;
+  /** The polling mode, as described at the top of this file. */
   private stage: keyof typeof POLL_MS;
   private overview: SeenOverview | null = null;
   /** The estimated time at which the root master wrote `overview`. */
@@ -142,6 +144,10 @@ export class JobFollower {
     return performance.now() - this.overviewAtMs;
   }
 
+  /**
+   * Adopts an overview that was just read, if it is new. Switches to `searching` mode if there is
+   * none, or if the next one is overdue.
+   */
   private accept(read: SeenOverview | null): void {
     const { sequence = 0, beatMs = 0 } = this.overview?.overview ?? {};
     if (read !== null && read.overview.sequence !== sequence) {
@@ -178,6 +184,7 @@ export class JobFollower {
     if (hasMasterExited(this.root.frame) || quietMs > this.recheckMs) await this.recheck();
   }
 
+  /** Reads the full state, and switches to `ended` mode if no master is running or may resume. */
   private async recheck(): Promise<void> {
     this.latest = await readState(this.job.afresh());
     this.latestAtMs = performance.now();

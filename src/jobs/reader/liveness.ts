@@ -47,6 +47,7 @@ const ROOT_ALONE_MS = 1_000;
  */
 const SILENT_BEATS = 3;
 
+/** Lists the IDs (incarnations) of the masters that have a file `<ID>.json` in `path`. */
 export const listIncarnationFiles = (directory: SharedDirectory, path: string): string[] =>
   (directory.listFresh(path) ?? [])
     .filter((name) => name.endsWith('.json'))
@@ -93,6 +94,7 @@ export interface ViewLiveness {
   readonly ageMs: number;
   /** The latest contents of the root master's register; null if there is an overview. */
   readonly root: Frame | null;
+  /** How long it took to determine the members' liveness. */
   readonly watchedMs: number;
 }
 
@@ -139,7 +141,11 @@ const livenessOf = (watch: RegisterWatch | undefined): MemberLiveness => {
   };
 };
 
-/** Uses root's overview if root is alive, and otherwise watches each member's register. */
+/**
+ * Uses the root master's overview if that master is alive, and otherwise watches each member's
+ * register. Pass `isOverviewListed` if a listing has already shown that the overview exists, which
+ * saves looking for it again.
+ */
 export const checkLiveness = async (
   ports: LivenessPorts,
   view: Pick<View, 'epoch' | 'view' | 'members'>,

@@ -41,6 +41,7 @@ const COMPANIONS_MAX = 32;
 const statusAt = (path: string, statOf = statAsync): Promise<BigIntStats | null> =>
   statOf(bytesOfText(path)).catch(nullUnlessOutage('read', path));
 
+/** Like `statusAt`, but bypasses this client's attribute cache where possible. */
 const freshStatusAt = async (path: string): Promise<BigIntStats | null> =>
   (await freshStatusAsync(bytesOfText(path))) ?? statusAt(path);
 

@@ -25,11 +25,14 @@ import { Refusal } from '../input-files.ts';
 import { withoutNotRun, NOT_RUN } from '../../../base/records/items/failure-reasons.ts';
 
 const CHECK_INTERVAL_MS_MIN = 100;
+/** The pause after a check, as a multiple of the time that the check took. */
 const PAUSE_PER_CHECK = 9;
 
+/** One `--with` input, ready for commands to use. */
 interface Prepared {
   readonly name: string;
   readonly path: string;
+  /** For a job, its `--makes` paths that were edited after their commands ran. */
   readonly edited?: readonly string[] | undefined;
   /** Checks the files. Resolves to a failure reason, or to null if they are unchanged. */
   readonly check: () => Promise<string | null>;
@@ -46,8 +49,11 @@ export class PreparedShared {
   private readonly run: Run;
   private readonly root: string;
   private prepared: Promise<readonly Prepared[]> | null = null;
+  /** The digest of the `--with` versions, with which the key of each item must end. */
   private tag: string | null = null;
+  /** The first failure reason that a check has found. Once set, it fails every later attempt. */
   private damage: string | null = null;
+  /** The check that is scheduled but has not started, so that more attempts can still share it. */
   private nextCheck: Promise<string | null> | null = null;
   private lastCheck: Promise<unknown> = Promise.resolve();
   private checkDueAtMs = 0;
@@ -59,6 +65,7 @@ export class PreparedShared {
     this.root = join(run.output, new StageLayout(run.epoch).shared(realRandom.hex(8)));
   }
 
+  /** Returns the `--with` paths for an attempt of this item, and prepares them on first use. */
   async layOut(item: string): Promise<LaidOut> {
     try {
       const all = await (this.prepared ??= this.prepare());

@@ -139,6 +139,10 @@ const versionOfPath = async (shared: Shared, context: ScanContext): Promise<Vers
   return { digest: isSame ? earlier.digest : digest, list };
 };
 
+/**
+ * Computes the version of a `--with` job from its results. Null if some are missing. A single
+ * result is placed directly in the `{NAME}` directory; otherwise each gets a subdirectory.
+ */
 const versionOfJob = async (
   results: EarlierResults,
   { problems, missing }: Conclusion,

@@ -22,6 +22,7 @@ export interface FindingInput extends Pick<KeptInput, 'name' | 'bytes' | 'parent
   readonly path: string;
   /** The path of its report, relative to the output directory. Null if there is none. */
   reportPath: string | null;
+  /** Whether its report comes from the --sanitizer-build instead of the coverage build. */
   isOfSanitizerBuild: boolean;
   /** The environment variables (NAME=VALUE) with which it crashed, if the crash was analyzed. */
   variables?: readonly string[] | undefined;
@@ -43,7 +44,10 @@ export class FindingInputs {
   /** The inputs by their paths, oldest first. */
   readonly all = new Map<string, FindingInput>();
 
-  /** Returns the finding that `input` adds or updates, or null. */
+  /**
+   * Returns the finding that `input` adds or updates, or null. `at` is the time of its log entry,
+   * in Unix milliseconds.
+   */
   add(input: KeptInput, at: number): FindingInput | null {
     const { content: item, name, bytes, parent, source, finding } = input;
     for (const directory of ['crashes', 'hangs']) {
