@@ -100,6 +100,11 @@ export class TicketLog {
     });
   }
 
+  /**
+   * Summarizes all tickets. A slot stands for one requested node: a replacement ticket takes over
+   * the slot of the ticket that it replaces. A ticket is open if it has not been replaced, and is
+   * either valid or still eligible for replacement.
+   */
   async read(): Promise<Tickets> {
     const all = this.marks();
     const last = [...all.keys()].reduce((a, b) => Math.max(a, b), 0);
@@ -151,6 +156,10 @@ export class TicketLog {
     await this.ports.directory.removeDirectory(`${this.ticketsPath}/${number}.due`);
   }
 
+  /**
+   * Revokes a ticket. `returns` says when a replacement batch job may be submitted: as soon as the
+   * job can use it ('due'), only if there is a backlog of items ('idle'), or not at all (null).
+   */
   async revoke(number: number, returns: RecallPolicy | null): Promise<void> {
     await (returns === null ? this.clearDue(number) : this.mark(number, returns));
     await this.mark(number, 'void');

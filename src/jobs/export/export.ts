@@ -82,14 +82,21 @@ export interface ExportSource extends ResultsDirs {
   readonly isQuiet?: boolean;
 }
 
+/** One export of a job's results into a directory. */
 export class Export {
   readonly tree: ExportTree;
   readonly guard: ExportGuard;
   readonly losses: ExportLosses;
+  /** The manifest's entries, keyed by `manifestKeyOf`. Updated as the export proceeds. */
   readonly written: Map<string, ManifestEntry>;
+  /** When the manifest was last modified before this export, or 0 if there was none. */
   private readonly exportedAtMs: number;
   private readonly source: ExportSource;
   private readonly names: ExportNames;
+  /**
+   * The unsuffixed names of current items that share their name only with non-current items, by
+   * item key. Empty unless `isCurrentOnly`.
+   */
   private readonly plainNames: ReadonlyMap<string, string>;
   private readonly begin: ReturnType<typeof createManifestAppender>;
   /**
@@ -106,12 +113,26 @@ export class Export {
   private readonly checked = new Set<string>();
   /** The items selected for export that are not current. */
   private readonly chosenEarlier = new Set<string>();
+  /**
+   * The entries whose files this export has written, each with the directories of its {out}.
+   * `finish` adds the entries to the manifest and sets the directories' attributes.
+   */
   readonly fresh = new Map<ManifestEntry, ItemLayout['directories']>();
+  /** A message for each item that was not exported because of a conflict or an overlong path. */
   readonly refused: string[] = [];
   /** The entries of other jobs whose files this export has overwritten. */
   private readonly overwritten = new Set<ManifestEntry>();
+  /**
+   * Figures for the summary:
+   *
+   * - `chosen`: the results selected for export.
+   * - `cut`: the exported stdout and stderr streams of which only a part was stored.
+   * - `missing`: the results that could not be read on this host, but may be readable later.
+   * - `removed`: the items that were pruned.
+   */
   readonly counts = { chosen: 0, cut: 0, missing: 0, removed: 0 };
 
+  /** `root` is the export directory, and `chosen` holds the results to export. */
   constructor(root: string, chosen: Iterable<ItemResult>, source: ExportSource) {
     this.written = readManifest(root);
     this.tree = new ExportTree(root, verifyStoredFile);
@@ -148,6 +169,7 @@ export class Export {
     await this.finish();
   }
 
+  /** Whether another job wrote the entry. False if either job is unknown. */
   private isForeign({ job }: ManifestEntry, epoch = this.source.epoch): boolean {
     return job !== undefined && epoch !== null && job !== epoch;
   }
@@ -192,6 +214,7 @@ export class Export {
     });
   }
 
+  /** Checks `paths` for the user's edits, and records that the entry's item has been checked. */
   private noteChanged(entry: ManifestEntry, paths = entry.paths): void {
     this.guard.noteChanged(paths, this.uncheckedSinceMs(entry));
     this.checked.add(entry.item);
@@ -211,8 +234,8 @@ export class Export {
   }
 
   /**
-   * Returns the result's record, or null if the command produced no output. Unreadable and lost
-   * results are recorded for the summary.
+   * Returns the result's record, or null if the command produced no output. Returns 'unusable' if
+   * the result is unreadable or lost, and notes that for the summary.
    */
   private async readIntactRecord(result: ItemResult): Promise<Result | null | 'unusable'> {
     if (result.path === null) return null;
@@ -256,6 +279,7 @@ export class Export {
     }
   }
 
+  /** Writes the files of one result, unless its export is already up to date. */
   private async put(result: ItemResult): Promise<void> {
     const { tree, guard, names, counts, source } = this;
     const { item } = result;
@@ -291,6 +315,7 @@ export class Export {
     const digests = [...layout.files].map(([path, { digest }]) =>
       isInLogs && path === errors ? '' : digest,
     );
+    // A repair restores only the missing or truncated files of a result that was exported before.
     const isRepair = isCurrent && before.paths.join('\0') === paths.join('\0');
     const about = {
       item,
@@ -335,6 +360,7 @@ export class Export {
           guard.remove(path, dirname(directory));
   }
 
+  /** Returns the entries of the previous manifest that have the same item or directory. */
   private earlierThan({ item, paths }: ManifestEntry): ManifestEntry[] {
     return [
       ...new Set([...(this.byItem.get(item) ?? []), ...(this.occupants.get(paths[0]) ?? [])]),
@@ -412,7 +438,8 @@ export class Export {
 
   /**
    * Records user-edited files from an older result that remain next to the new result. They could
-   * be mistaken for part of it, so every later export warns about them too.
+   * be mistaken for part of it, so every later export warns about them too. `listed` holds all
+   * paths in the new manifest.
    */
   private noteLeftFiles(listed: ReadonlySet<string>): void {
     const { tree, guard, written } = this;
@@ -427,8 +454,9 @@ export class Export {
   }
 
   /**
-   * Old files are removed only after all writes, because removal also deletes empty directories
-   * that a concurrent write may need.
+   * Exports stderr from the logs, removes the files of replaced and pruned results, and rewrites
+   * the manifest. Old files are removed only after all writes, because removal also deletes empty
+   * directories that a concurrent write may need.
    */
   private async finish(): Promise<void> {
     const { tree, guard, written, fresh } = this;
@@ -437,6 +465,8 @@ export class Export {
     for (const entry of old) written.delete(manifestKeyOf(entry));
     for (const entry of fresh.keys()) {
       const { item, sizes = [], digests = [] } = entry;
+      // Index 1 of `sizes` and `digests` is stderr, whose content was unknown until the logs were
+      // read.
       const errors = logged.get(item);
       const known = errors && {
         sizes: sizes.with(1, errors.size),

@@ -44,6 +44,7 @@ export class ExportGuard {
   /** The number of truncated files that were repaired. */
   repaired = 0;
   readonly tree: ExportTree;
+  /** The digests that the manifest records for each path. '' stands for an unknown digest. */
   private readonly digests = new Map<string, string[]>();
   private readonly writes = new SerialQueue();
 
@@ -64,6 +65,7 @@ export class ExportGuard {
     return this.tree.statusOf(path)?.size === status.size ? digest : null;
   }
 
+  /** Whether the path holds a file or link that the user has created or edited. */
   private belongsToUser(path: string): boolean {
     this.tree.refresh(path);
     if (!this.tree.has(path)) return false;
@@ -91,6 +93,7 @@ export class ExportGuard {
     return after?.size === BigInt(found.bytes);
   }
 
+  /** Whether the file at `path` equals `content` or a truncated copy of it. */
   private isPrefix(path: string, content: Content): boolean {
     const [found, size] = [this.digestAt(path), this.tree.statusOf(path)?.size ?? 0];
     const wanted =
@@ -160,6 +163,10 @@ export class ExportGuard {
     this.tree.move(path, target);
   }
 
+  /**
+   * Removes a path and any parents that become empty, stopping at the directory given as the second
+   * argument. A user's file is left in place and recorded instead.
+   */
   remove(path: string, kept?: string): void {
     if (this.belongsToUser(path)) this.kept.add(path);
     else this.tree.remove(path, kept);

@@ -33,6 +33,7 @@ export interface ItemLayout {
 export interface ItemPaths {
   /** The job's output directory on this host. */
   readonly output: string;
+  /** The item's directory, relative to the export directory. */
   readonly folder: string;
   /**
    * Maps the names in {out} to export paths, in the same order. The paths must not collide with
@@ -48,6 +49,7 @@ export interface ItemPaths {
 
 type Named = Pick<Result['files'][number], 'name' | 'nameBase64'>;
 
+/** Returns a file's name. One that is not valid UTF-8 is recorded in `nameBase64`. */
 const exactNameOf = ({ name, nameBase64 }: Named): string =>
   nameBase64 === undefined ? name : exportPathOf(Buffer.from(nameBase64, 'base64'));
 
@@ -98,7 +100,10 @@ const anchored = (output: string, record: Result, link: string, target: string):
 const readTarget = (path: string, targets: ItemPaths['targets']): string =>
   withStoreError('read', path, () => exportPathOf(targets?.get(path) ?? readFileSync(path)));
 
-/** `record` is null if the command produced no output. */
+/**
+ * Lists the files and directories to export for a result. `record` is null if the command produced
+ * no output.
+ */
 export const itemLayout = (
   record: Result | null,
   { output, folder, pathsOf, targets }: ItemPaths,
@@ -144,6 +149,10 @@ export const itemLayout = (
   return { files, directories: new Map(placed) };
 };
 
+/**
+ * Returns the file to export for a pickled value. `packed` either contains the pickle in base64 or
+ * names the file that stores it. Null if that file is not visible on this host.
+ */
 const fileOfPacked = (packed: string, output: string): ItemFile | null => {
   const name = pickleNameIn(packed);
   if (name === undefined) {

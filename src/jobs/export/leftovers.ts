@@ -31,11 +31,20 @@ export const hasUnlistedInputs = async ({ directory, view }: JobReader): Promise
   return isIncomplete && selection > 1;
 };
 
+/**
+ * What a leftover directory holds:
+ *
+ * - `older`: an earlier result of an item that is now unfinished, or whose latest result was not
+ *   exported.
+ * - `earlier`: the latest result of an item that is no longer current.
+ * - `foreign`: a result of another job.
+ */
 export type LeftoverKind = 'older' | 'earlier' | 'foreign';
 
 /**
- * The warning about one kind of leftovers. It suggests a command only if that command would remove
- * them.
+ * Returns the warning about one kind of leftovers. It suggests a command only if that command would
+ * remove them. `output` is the job's output directory, and `typed` is the export directory as the
+ * user typed it.
  */
 export const leftoverText = async (
   kind: LeftoverKind,

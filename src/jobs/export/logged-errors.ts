@@ -29,8 +29,10 @@ export const readLoggedErrors = (
 ): ReadonlyMap<string, Buffer> => new Map(lastErrors(job, items));
 
 /**
- * Exports stderr from the logs. A command that succeeds without other output has no result record,
- * so the logs hold the only copy. Resolves to each item's stderr size and digest.
+ * Exports stderr from the logs in the coordination directory `dir`. A command that succeeds without
+ * other output has no result record, so the logs hold the only copy. `places` gives the arguments
+ * of `ExportGuard.put` for each item. An item that is not in the logs gets an empty file. Resolves
+ * to each item's stderr size and digest.
  */
 export const writeErrorsFromLogs = async (
   dir: string | null,

@@ -29,6 +29,7 @@ const NAMES_SHOWN = 10;
 type Source = ResultsDirs & { readonly epoch: string | null };
 
 export class ExportLosses {
+  /** The lost results found so far, each with its item's name. */
   readonly found: { readonly name: string; readonly loss: Loss }[] = [];
   private readonly source: Source;
   /** The destination of the export. Null if the results are only printed. */
@@ -40,6 +41,7 @@ export class ExportLosses {
    * explains how to skip such items.
    */
   private hasUnnamed = false;
+  /** Whether any lost result belongs to a current item, which a new run could recreate. */
   private hasCurrent = false;
   private opened: Promise<JobReader | null> | undefined;
 
@@ -119,8 +121,9 @@ export class ExportLosses {
   }
 
   /**
-   * Verifies each stored file by reading it, unless it will be hard-linked and its size and
-   * modification time match the record.
+   * Returns why the record's stored files are unusable, or null if they are intact. Each file is
+   * verified by reading it, unless it will be hard-linked and its size and modification time match
+   * the record.
    */
   async check(record: Result): Promise<Loss | null> {
     const { output } = this.source;

@@ -17,7 +17,10 @@ export const MANIFEST = '.flockstep-export';
  */
 export interface ManifestEntry {
   readonly item: string;
-  /** Identifies the attempt. */
+  /**
+   * Identifies the attempt that produced the result (`attemptOf` in export.ts). Prefixed with
+   * "begun " while the export of the item is incomplete.
+   */
   readonly of: string;
   /** The epoch of the job. */
   readonly job?: string;

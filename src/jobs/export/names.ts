@@ -30,8 +30,9 @@ const cut = (text: string): string => {
 };
 
 /**
- * Escapes "..", and names that would collide with the manifest or with the `stdout` or `stderr` of
- * an item exported to the parent directory.
+ * Converts the component at position `index` of an item's name to a directory name. Shortens a long
+ * one. Escapes "..", and names that would collide with the manifest or with the `stdout` or
+ * `stderr` of an item exported to the parent directory.
  */
 const componentOf = (text: string, index: number): string =>
   text === '..' || (index > 0 ? STREAMS.has(text) : text === MANIFEST) ? `${text}~` : cut(text);

@@ -23,8 +23,9 @@ export const openItemsOfExport: NonNullable<ListOptions['alsoOpen']> = (ended) =
 };
 
 /**
- * Yields the items that affect the paths of `chosen`. Current items come first, so they get the
- * unsuffixed path when names collide.
+ * Yields the items that affect the paths of `chosen`, the results to export. Current items come
+ * first, so they get the unsuffixed path when names collide. `plainNames` maps item keys to names
+ * that replace those in the listing (see `plainNamesIn` in names.ts).
  */
 export function* competingItemsOf(
   chosen: Iterable<ItemResult>,

@@ -53,6 +53,7 @@ import type { SharedLanes } from '../../base/ports/concurrency.ts';
 import { setAttributes, setDirectoryAttributes } from './attributes.ts';
 import type { ContentFault } from '../store/damage.ts';
 
+/** What to write at an export path: bytes in memory, the stored file at `path`, or a link. */
 export type Content =
   | { readonly bytes: Uint8Array }
   | { readonly path: string; readonly attributes?: Attributes }
@@ -106,8 +107,8 @@ const createRoot = (path: string): void => {
 };
 
 /**
- * Whether the path, and the path of a temporary file in the same directory, are within the system's
- * length limits.
+ * Whether `path`, and a temporary file in the same directory, are within the system's length limits
+ * when they are placed under `root`.
  */
 export const fitsBelow = (root: string, path: string): boolean => {
   const bytesOf = (below: string): number => bytesOfText(join(root, below)).length;
@@ -130,6 +131,10 @@ export class ExportTree {
    * master is running in its process.
    */
   readonly lanes: SharedLanes;
+  /**
+   * The file system calls to use: blocking ones on a local disk, where `calls.isQuick` is true, and
+   * asynchronous ones on a network file system.
+   */
   readonly calls: FileCalls;
   /**
    * Paths known to be real directories. This can be cached, because a rename cannot replace a

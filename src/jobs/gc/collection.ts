@@ -17,6 +17,7 @@ const ACTIONS_MAX = 100_000;
 
 export interface CollectionOptions {
   readonly isDry: boolean;
+  /** Permanently removes the job's coordination state (retirement.ts). */
   readonly retire: boolean;
   /** Removes stored `iterate` states that a different program has since replaced. */
   readonly replaced?: boolean;
@@ -24,6 +25,7 @@ export interface CollectionOptions {
   readonly unfinished: boolean;
   /** How long to watch for heartbeats. Default: the job's member TTL. */
   readonly memberTtlMs?: number | undefined;
+  /** The collection stops after removing this many files, or after `durationMsMax`. */
   readonly filesMax?: number | undefined;
   readonly durationMsMax?: number | undefined;
   /** If omitted, results are neither measured nor removed. */
@@ -44,7 +46,10 @@ const fill = (plan: CollectionPlan, found: Survey, options: CollectionOptions): 
   if (retire && !isBegun) throw noJobToRetire(plan.ports.directory);
 };
 
-/** Throws E_IN_USE, E_NO_CLOBBER or E_DIRECTORY if the job may not be retired. */
+/**
+ * Resolves to a report of what was removed, or would be in a dry run. Throws E_IN_USE, E_NO_CLOBBER
+ * or E_DIRECTORY if the job may not be retired.
+ */
 export const collectGarbage = async (
   ports: CollectionPorts,
   options: CollectionOptions,

@@ -47,6 +47,7 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
     for (const { incarnation } of members) former.add(incarnation);
   for (const register of found.registers) {
     const view = register.frame?.view ?? 0;
+    // A master that has never been in a view (view 0) counts as former only once it has exited.
     if (view === 0 ? hasMasterExited(register.frame) : view < latest.view)
       former.add(register.incarnation);
     // This master belongs to a newer view that is not yet visible on this host.
@@ -59,6 +60,10 @@ const formerMasters = (ports: CollectionPorts, found: Survey, latest: Latest): S
 
 const stemOf = (name: string): string => name.split('.')[0] ?? '';
 
+/**
+ * Plans the removal of former masters' files, which are named after the master's ID (its
+ * incarnation). A run's roster is the directory in which masters ask to join it.
+ */
 const planMasters = (plan: CollectionPlan, found: Survey, latest: Latest): void => {
   const { directory } = plan.ports;
   const former = formerMasters(plan.ports, found, latest);
@@ -111,9 +116,9 @@ const planLocks = (plan: CollectionPlan, { epoch, view }: View): void => {
 };
 
 /**
- * Removing a temporary file is always safe, because its writer then creates a new one. Hidden files
- * are skipped: they belong to a file system client, or are probe files of a `qualify` that may be
- * starting.
+ * Removes the temporary files. That is always safe, because a writer that loses its file creates a
+ * new one. Hidden files are skipped: they belong to a file system client, or are probe files of a
+ * `qualify` that may be starting.
  */
 const planTemporary = (plan: CollectionPlan): void => {
   for (const name of plan.ports.directory.listFresh(layout.temporary) ?? [])
@@ -153,6 +158,8 @@ export const planReplacedIterations = (plan: CollectionPlan, epoch: string): voi
 };
 
 /**
+ * Plans the removal of masters' files, old lock files and, if no master is alive, temporary files.
+ *
  * `gc --retire` ends a job by creating a final view with no members. `retirement` is that view if
  * an earlier step of the plan creates it, and otherwise null.
  */

@@ -35,12 +35,16 @@ export class CollectionPlan {
     this.budget = budget;
   }
 
+  /** Adds a step. `action` describes it in the report; a step without one is not reported. */
   add(step: Step, action?: Action): void {
     this.#steps.push({ step, action });
     if (action !== undefined) this.actions.push(action);
   }
 
-  /** Adds a step that removes a path in the coordination directory. */
+  /**
+   * Adds a step that removes a path in the coordination directory. `kind` labels it in the report:
+   * 'sweep' for a leftover file, or 'collect' for the remains of a retired job.
+   */
   remove(shared: SharedPath, kind: Action['kind'] = 'sweep'): void {
     const path = this.ports.directory.hostPath(shared);
     this.add(() => this.ports.removeTree(path, this.budget), { kind, path });

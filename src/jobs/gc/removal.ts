@@ -112,6 +112,7 @@ export const checkNoDownstreamReader = async (directory: RealDirectory): Promise
 };
 
 export class Removal {
+  /** The disk usage of everything removed so far. */
   readonly freed = noUsage();
   /** The part of `freed` that came from empty directories. */
   readonly directoriesFreed = noUsage();
@@ -131,7 +132,8 @@ export class Removal {
 
   /**
    * Performs steps 2 to 5 for the files in `parts`, each of which holds the files that one `gc`
-   * option removes. The size of each removed file is subtracted from its part's disk usage.
+   * option removes. `end` is the end of the request log, as returned by `checkIdle`. The size of
+   * each removed file is subtracted from its part's disk usage.
    */
   async perform(parts: readonly Removable[], end: LogEnd): Promise<void> {
     const { output, clock } = this.ports;
@@ -164,6 +166,7 @@ export class Removal {
     }
   }
 
+  /** Steps 2 and 3. Throws E_IN_USE if the request log has changed since `end` was read. */
   private async fence(end: LogEnd): Promise<void> {
     const { ports, name: removal } = this;
     await ports.directory.makeDirectory(capabilityMark('freed-results'));

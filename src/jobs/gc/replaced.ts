@@ -26,7 +26,10 @@ export const stateIn = (states: readonly ShardState[], item: string): ItemState 
   shardWith(states, item)?.items.get(item);
 
 /**
- * Returns the keys of Python executor calls that were later run again and have a newer result.
+ * Returns the keys of Python executor calls that were later run again and have a newer result. A
+ * key contains the call's identity, the version of its code, and a generation that counts its
+ * reruns (unrelated to the generations of the lock proof).
+ *
  * There is one exception: if a script has gone back to an earlier version of its code and reused
  * that version's results, each call's last result for that version is not returned.
  */
@@ -47,8 +50,8 @@ const olderCalls = (job: JobReader, states: readonly ShardState[]): string[] => 
 };
 
 /**
- * Pairs each superseded item with its successor, if the successor is done. Until then, the older
- * result is the only one and must be preserved.
+ * Pairs each superseded item with its successor, the item for a newer version of the same input, if
+ * the successor is done. Until then, the older result is the only one and must be preserved.
  */
 const successorsIn = (listing: ResultListing): [item: string, successor: string][] => {
   const older = new Map<string | null, string[]>();
@@ -87,6 +90,7 @@ export const replacedItems = async (
 ): Promise<Set<string>> => {
   if (job === null) return new Set();
   const { states } = await job.ledger();
+  // `earlier` counts the finished items that are not current. Only those can have been replaced.
   if (states.every(({ earlier }) => earlier === 0)) return new Set();
   const selectionOf = (item: string): number => stateIn(states, item)?.selection ?? 0;
   const replaced = olderCalls(job, states);

@@ -64,7 +64,7 @@ const noClobber = (directory: SharedDirectory, path: string): FlockstepError =>
 export const noJobToRetire = (directory: SharedDirectory): FlockstepError =>
   new FlockstepError('E_DIRECTORY', `${rootOf(directory)} holds no job to retire`);
 
-/** Throws if the job may not be retired. */
+/** Throws if the job may not be retired. `isForced` (--unfinished) allows work to be left over. */
 const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boolean): void => {
   const root = rootOf(directory);
   const states = found.ledger?.states ?? [];
@@ -91,7 +91,10 @@ const checkRetirable = (directory: SharedDirectory, found: Survey, isForced: boo
     );
 };
 
-/** Steps 1 and 2. Returns the view that they create, or null without a job. */
+/**
+ * Plans steps 1 and 2, which lock out all masters. Returns the view that they create, or null if
+ * there is no job. `isForced` (--unfinished) retires the job even if work is left.
+ */
 export const planFence = (
   plan: CollectionPlan,
   found: Survey,
@@ -108,6 +111,8 @@ export const planFence = (
   const leases = held.map(({ item, state }) => ({ item, token: state.grants }));
   const conflictError = inUse(`a run or another gc changed ${rootOf(directory)} in the meantime`);
   const entry = ({ view, lastOnItems }: RequestState): RequestEntry => {
+    // Give up if a newer view has started or, unless forced, if a request that affects items has
+    // arrived since the survey.
     if (view >= retirement.view || (!isForced && lastOnItems !== found.requests?.lastOnItems))
       throw conflictError;
     return { request: { kind: 'retire' } };
@@ -145,8 +150,11 @@ const isOver = (names: readonly string[], isRetired: boolean, isFenced: boolean)
 
 /**
  * Returns the epochs to move into `retired/` in step 3 (`over`), and all epochs that will have no
- * ledger afterwards (`retired`). An epoch is not moved merely because no view refers to it: a
- * starting master, or a request to a queued job, creates the epoch before its first view.
+ * ledger afterwards (`retired`). `fence` is the result of `planFence`, or null without --retire.
+ * `taken` holds the names that already exist in `retired/`.
+ *
+ * An epoch is not moved merely because no view refers to it: a starting master, or a request to a
+ * queued job, creates the epoch before its first view.
  */
 const classifyEpochs = (
   directory: SharedDirectory,
@@ -167,7 +175,11 @@ const classifyEpochs = (
   return { over, retired: new Set([...retired, ...over]) };
 };
 
-/** Steps 3 and 4. Returns the epochs that have no ledger afterwards. */
+/**
+ * Plans steps 3 and 4, and returns the epochs that have no ledger afterwards. `wanted.fence` is the
+ * result of `planFence`, or null without --retire. If `wanted.hasSubmissions` is true, the records
+ * of closed submissions (`flockstep submit`) are removed too.
+ */
 export const planRetired = (
   plan: CollectionPlan,
   found: Survey,

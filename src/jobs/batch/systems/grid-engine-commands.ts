@@ -66,6 +66,7 @@ const matchesOf = (xml: string, tag: string): RegExpExecArray[] => [
 export const elementsIn = (xml: string, tag: string): string[] =>
   matchesOf(xml, tag).map(([, , content = '']) => content);
 
+/** Returns the unescaped text of the first XML element named `tag`, or '' if there is none. */
 export const textIn = (xml: string, tag: string): string =>
   (elementsIn(xml, tag)[0] ?? '').replaceAll(/&(\w+);/g, (all, name) => ENTITIES[name] ?? all);
 
@@ -78,7 +79,10 @@ export const namedIn = (xml: string, tag: string): Map<string, string> =>
     ]),
   );
 
-/** Throws if the XML is incomplete, because a truncated listing would look like a shorter queue. */
+/**
+ * Runs qstat and returns its XML. Throws if the XML is incomplete, because a truncated listing
+ * would look like a shorter queue.
+ */
 export const qstat = async (words: readonly string[]): Promise<string> => {
   const xml = (await runGridEngineCommand(['qstat', '-xml', ...words])).join('\n');
   if (/<\/job_info>\s*<\/job_info>|<job_info\/>\s*<\/job_info>/.test(xml)) return xml;
@@ -108,14 +112,22 @@ export const parseGridEngineSize = (text = ''): number | null => {
   return Number(number) * (/[KMGT]/.test(unit) ? 1024 : 1000) ** power;
 };
 
+/** A resource that a job can request with -l, which Grid Engine calls a complex (complex(5)). */
 export interface Complex {
   readonly name: string;
+  /** A short alias that -l accepts in place of `name`. */
   readonly shortcut: string;
+  /** The type of its values, such as INT, MEMORY or RSMAP (a set of named devices). */
   readonly type: string;
+  /** Whether requesting this resource gives a job exclusive use of the host. */
   readonly isExclusive: boolean;
   readonly isRequestable: boolean;
-  /** Whether a request is counted per slot or per job. Null if the resource is not consumable. */
+  /**
+   * Whether the requested amount is charged for each of the job's slots (CPUs) or once per job.
+   * Null if the resource is not consumable, that is, if jobs do not use it up.
+   */
   readonly per: 'slot' | 'job' | null;
+  /** The default amount for a job that does not request the resource. */
   readonly fallback: string;
 }
 

@@ -44,6 +44,7 @@ const HOST_SHARE_MAX = 0.9;
 /** A queue instance, which is Grid Engine's term for the part of a queue that is on one host. */
 interface Instance {
   readonly slots: number;
+  /** The values that qstat reports for the instance's resources, by resource name. */
   readonly resources: ReadonlyMap<string, string>;
 }
 
@@ -56,6 +57,7 @@ interface QueueChoice {
 /** An allocation request, combined with the site's configuration and the user's options. */
 interface Wanted {
   readonly request: AllocationRequest;
+  /** The mandatory qsub options that the user gave with --batch-option. */
   readonly options: readonly NativeOption[];
   /** The options from the user's own sge_request(5) files. */
   readonly defaults: readonly NativeOption[];
@@ -67,6 +69,7 @@ interface Wanted {
   readonly user: string;
   /** The minimum number of slots. */
   readonly slots: number;
+  /** The number of GPUs to request. */
   readonly gpus: number;
 }
 
@@ -88,6 +91,7 @@ const ruleOf = async (environment: string): Promise<string> =>
     (await runGridEngineCommand(['qconf', '-sp', environment])).join('\n'),
   )?.[1] ?? '';
 
+/** Returns the value that a -l in `options` gives the resource, by its name or its short alias. */
 const typedValue = (options: readonly NativeOption[], complex: Complex): string | undefined => {
   const resources = resourcesIn(options);
   return resources.get(complex.name) ?? resources.get(complex.shortcut);
@@ -194,8 +198,11 @@ const parallelChoice = async (wanted: Wanted): Promise<QueueChoice | null> => {
   return null;
 };
 
+/** The options that request a batch job's slots, and what they guarantee. */
 interface Slots extends NodeRequest {
+  /** The fewest slots that the batch job may be granted. */
   readonly min: number;
+  /** True if the batch job is certain to get all slots of its host. */
   readonly isWhole?: boolean;
   readonly instances: readonly Instance[];
 }
@@ -211,6 +218,9 @@ const typedSlots = async (wanted: Wanted, [name = '', range = '']: string[]): Pr
   if (cpus !== undefined && range !== String(cpus))
     refuseOption(`${typed} contradicts --cpus ${cpus}`);
   if (min < least.cpus) refuseOption(`${typed} is too small: an item needs ${least.cpus} CPUs`);
+  // A batch job stays on one host if the allocation rule is $pe_slots, or is a fixed number of
+  // slots per host that equals the request. A single slot needs no check, and a name with wildcards
+  // cannot be looked up.
   const rule = /^[\w.-]+$/.test(name) && range !== '1' ? await ruleOf(name) : '$pe_slots';
   if (rule !== '$pe_slots' && rule !== range)
     refuseOption(`${typed} may spread a batch job over several hosts (allocation_rule ${rule})`);
@@ -273,6 +283,10 @@ const slotsOf = async (wanted: Wanted): Promise<Slots> => {
   };
 };
 
+/**
+ * Returns the option that requests the GPUs. If the user has already requested a GPU resource, only
+ * checks that the amount is sufficient. Throws E_USAGE if the request cannot be met.
+ */
 const gpuOptions = (wanted: Wanted, { min, instances }: Slots): NativeOption[] => {
   const { gpus, site } = wanted;
   if (gpus === 0) return [];
@@ -331,6 +345,8 @@ const memoryOptions = (wanted: Wanted, slots: Slots): NativeOption[] => {
     const shares = each.per === 'job' ? 1 : slots.min;
     const typed = typedValue(wanted.options, each);
     const given = (parseGridEngineSize(typed ?? each.fallback) ?? Infinity) * shares;
+    // h_vmem must also leave room for Node.js itself, unless it is 0 and the items specify no
+    // memory, in which case it is left alone.
     const isLimit = each.name === 'h_vmem' && (given > 0 || memoryBytes > 0);
     const forNode = isLimit ? ADDRESS_SPACE_BYTES_MIN : 0;
     const bytes = Math.max(forNode, memoryToAsk(wanted, slots));

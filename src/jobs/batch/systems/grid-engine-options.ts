@@ -72,8 +72,9 @@ export const hardOptions = (options: readonly NativeOption[]): NativeOption[] =>
 };
 
 /**
- * The hard requests that qsub adds to the user's options from the sge_request(5) files. Later ones
- * take precedence.
+ * Returns the hard requests that qsub takes from the site's and the user's sge_request(5) files.
+ * Later requests take precedence. `typed` holds the user's command-line options. A -clear among
+ * them discards all defaults, and a -clear in the user's files discards the site's.
  */
 export const defaultRequests = (
   typed: readonly NativeOption[],

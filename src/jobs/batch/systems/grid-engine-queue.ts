@@ -48,6 +48,9 @@ export const listGridEngineJobs = async ({
 export const gridEngineStateOf = ({ letters }: QstatEntry): BatchJob['state'] =>
   letters.includes('d') ? 'ending' : /[qw]/.test(letters) ? 'waiting' : 'running';
 
+/**
+ * Explains why a job is in the error state Eqw, in which it stays until someone clears the error.
+ */
 const inError = async (id: string): Promise<QueueWait> => {
   const lines = await runGridEngineCommand(['qstat', '-j', id]).catch(onFailure([]));
   const [, cause] =

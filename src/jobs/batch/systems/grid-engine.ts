@@ -73,6 +73,10 @@ const accountOptions = async (account: string | undefined): Promise<NativeOption
   return (isProject ? ['-A', '-P'] : ['-A']).map((name) => [name, account]);
 };
 
+/**
+ * Returns the options that request `timeMs` as the time limit, unless the user's mandatory requests
+ * (`hard`) already set h_rt. Also passes the shortest limit to the batch job in LIMIT_VARIABLE.
+ */
 const timeOptions = (timeMs: number | undefined, hard: readonly NativeOption[]): NativeOption[] => {
   const typed = resourcesIn(hard);
   const seconds = timeMs === undefined || typed.has('h_rt') ? null : Math.ceil(timeMs / 1000);
@@ -180,6 +184,7 @@ const refusalKind: BatchSystem['refusalKind'] = (message) => {
   return /(no|neither|not a) submit/.test(message) ? 'host-denied' : null;
 };
 
+/** The messages with which qdel reports that a job is already gone or is being deleted. */
 const IS_CANCELLED = /does not exist|has deleted job|for deletion|already in deletion/;
 
 const cancel: BatchSystem['cancel'] = async (_jobs, ids) => {
@@ -222,6 +227,10 @@ const isRequeueForbidden = async (): Promise<boolean> => {
   return lines.some((line) => /FORBID_RESCHEDULE(?!=(false|0))/i.test(line));
 };
 
+/**
+ * Resolves to the exit status that makes Grid Engine requeue this batch job, to 'requeued' if it is
+ * already back in the queue, or to 'forbidden' if a new batch job must be submitted instead.
+ */
 const requeue = async (jobs: BatchJobs): Promise<Requeue> => {
   if (!isKillAnnounced(process.env))
     return (await isRequeueForbidden()) ? 'forbidden' : REQUEUE_STATUS;

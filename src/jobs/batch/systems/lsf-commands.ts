@@ -10,8 +10,8 @@ import { runProgram } from '../program.ts';
 const CHANGES_ANSWERS = /^(BSUB_(QUIET2?|STDERR|BLOCK|CHK_RESREQ)|LSB_B[A-Z]+_FORMAT)$/;
 
 /**
- * Sets LSB_NTRIES=1. Otherwise commands keep retrying while the server is down, as does bsub when a
- * job limit is reached.
+ * Returns the environment for LSF commands. It sets LSB_NTRIES=1, because they would otherwise keep
+ * retrying while the server is down, as would bsub when a job limit is reached.
  */
 export const lsfEnvironment = (environment: Environment): NodeJS.ProcessEnv => ({
   ...withoutVariables(environment, CHANGES_ANSWERS),

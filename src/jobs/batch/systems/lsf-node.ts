@@ -50,6 +50,7 @@ const queueIn = (text: string): Queue => {
   // PROCLIMIT or TASKLIMIT lists up to three numbers: the minimum, default and maximum tasks per
   // job. The last one is always the maximum.
   const tasks = /^[0-9 ]+/.exec(limitIn(lines, /(PROC|TASK)LIMIT/))?.[0];
+  // MAX, JL/U and JL/H are the queue's slot limits: in total, per user and per host.
   const limits = [row.get('MAX'), row.get('JL/U'), row.get('JL/H'), wordsOf(tasks).at(-1)];
   return {
     allowsExclusive: /^SCHEDULING POLICIES:.* EXCLUSIVE/m.test(text),

@@ -132,14 +132,19 @@ export const planLsfAllocation: BatchSystem['plan'] = async (request) => {
 };
 
 /**
- * bsub joins the command's arguments into a shell line without quoting them reliably, but copies
- * the first verbatim. If quoting is needed, pass the whole quoted line as one argument.
+ * Returns the bsub arguments that run the command `words`. bsub joins them into a shell line, and
+ * does not quote them reliably, but it copies the first one verbatim. A command that needs quoting
+ * is therefore passed as a single, already quoted argument.
  */
 const commandOf = (words: readonly string[]): string[] => {
   const line = shellWords(words);
   return line === words.join(' ') ? [...words] : [line];
 };
 
+/**
+ * Builds the bsub command line. The script receives the submission's ID (`identity`) and its ticket
+ * as arguments. 'IDENTITY' is a placeholder for a submission that has no ID.
+ */
 export const lsfSubmitCommand = (
   { name, options, identity = 'IDENTITY' }: BatchJobs,
   script: string,

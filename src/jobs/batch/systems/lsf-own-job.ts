@@ -38,7 +38,10 @@ export const isLsfJobCancelled: BatchSystem['isCancelled'] = async (_jobs, signa
   return requests.at(-1)?.[1] === 'KILL';
 };
 
-/** A real job also has LSB_JOBFILENAME, so ignore a job id that was set by hand. */
+/**
+ * Returns the id of the enclosing LSF job, with its array index if it has one, or null outside a
+ * job. An id without LSB_JOBFILENAME is ignored, because it must have been set by hand.
+ */
 const jobIn = (environment: Environment): string | null => {
   const { LSB_JOBID: id = '', LSB_JOBINDEX: index, LSB_JOBFILENAME: file } = environment;
   if (file === undefined || !/^[0-9]+$/.test(id)) return null;
@@ -64,8 +67,9 @@ const sinceStartMs = (lines: readonly string[], nowUnixMs: number): number => {
 };
 
 /**
- * LSF scales the time limit by the host's speed, so the effective limit must come from bjobs. If
- * that fails, the master relies on LSF's USR2 warning.
+ * Returns the time left until the job's limit. LSF scales the limit by the host's speed, so the
+ * effective limit must come from bjobs. Null if bjobs shows none, in which case the master relies
+ * on LSF's USR2 warning.
  */
 const timeLeftMs: EnclosingJob['timeLeftMs'] = (environment, { nowUnixMs, elapsedMs }) => {
   const job = jobIn(environment);

@@ -5,7 +5,10 @@ import { SUSPENDED, type BatchJobs, type BatchSystem, type QueueWait } from '../
 import { runLsfCommand } from './lsf-commands.ts';
 import { batchError, REQUEST_TIMEOUT_MS, lookUpUserName, sanitizeQueueReason } from '../program.ts';
 
-/** ZOMBI is a job that was cancelled while its host did not answer. */
+/**
+ * The states of a job that has ended. ZOMBI means that it was cancelled while its host was down or
+ * unreachable.
+ */
 const ENDED = /^(DONE|EXIT|ZOMBI)$/;
 const WAITING = /^(PEND|PSUSP|WAIT|PROV)$/;
 
@@ -61,7 +64,10 @@ const waitOf = (reasons: string): QueueWait => {
     : { reason, isStuck: false };
 };
 
-/** With SECURE_JOB_INFO_LEVEL from 2 to 4, LSF may silently omit other users' jobs. */
+/**
+ * Throws if the batch jobs belong to another user and LSF may hide them. With SECURE_JOB_INFO_LEVEL
+ * from 2 to 4, it can silently omit other users' jobs.
+ */
 const requireVisible = async ({ user }: BatchJobs): Promise<void> => {
   if (user === process.getuid?.()) return;
   const lines = await runLsfCommand(['bparams', '-a']).catch(onFailure([]));

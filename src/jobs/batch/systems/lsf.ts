@@ -30,13 +30,14 @@ const NOT_EXPORTED = new RegExp(`^(${RESTARTS_VARIABLE}|LSF_PM_TASKID)$`);
 const UNANSWERED =
   /time-?out|timed out|XDR|protocol error|internal error|library call|system call|I\/O|end of file/i;
 
-/** bsub follows the message about an unknown option with a page of usage. */
+/** Strips the page of usage text that bsub appends to its error about an unknown option. */
 const withoutUsage = (error: FlockstepError): FlockstepError => {
   const [cause = '', usage] = error.message.split(/; Usage:/);
   if (usage === undefined) return error;
   return new FlockstepError('E_BATCH', cause, { details: { ...error.details, stderr: cause } });
 };
 
+/** Whether it is certain that the failed bsub queued nothing. */
 const isRefusal = (error: FlockstepError): boolean => {
   const { status = null, stderr = '' } = withoutUsage(error).details;
   return status !== null && !UNANSWERED.test(stderr);

@@ -75,11 +75,12 @@ export const liveJobs = async (
     if (!ENDED_STATUSES.has(status) || !causes.every((cause) => ENDED.test(cause))) throw error;
     return printed ?? [];
   });
+  // F means that the job has finished, and X that a subjob of an array has.
   const isLive = (job: PbsAttributes): boolean => /^[^FX]$/.test(job.get('job_state') ?? '');
   return new Map([...parsePbsObjects(lines)].filter(([, job]) => isLive(job)));
 };
 
-/** Reads [[hours:]minutes:]seconds[.fraction]. */
+/** Converts [[hours:]minutes:]seconds[.fraction] to whole seconds. Null for any other text. */
 export const parsePbsTime = (text: string | undefined): number | null =>
   text !== undefined && /^(\d+:){0,2}\d+(\.\d*)?$/.test(text)
     ? text.split(':').reduce((sum, part) => sum * 60 + Math.floor(Number(part)), 0)

@@ -37,6 +37,7 @@ const routesOf = (name: string, queues: Objects): string[] => {
 const offers = (host: PbsAttributes, chunk: PbsAttributes): boolean =>
   [...chunk].every(([resource, value]) => {
     const offered = host.get(`resources_available.${resource}`)?.toLowerCase().split(',');
+    // Numbers, sizes, "false" and one-letter booleans are not compared.
     const isName = /^(?!false$|[tfyn]$)[a-z]/i.test(value);
     return !isName || offered?.includes(value.toLowerCase()) === true;
   });
@@ -61,8 +62,8 @@ const amountsFor = (user: string, limits: string): string[] => {
 };
 
 /**
- * `named` is the queue name, or '' for the default queue. `given` is the chunk (the per-host
- * resources) from the user's options.
+ * Queries `server` for the hosts and limits of a queue. `named` is the queue's name, or '' for the
+ * default queue. `given` holds the per-host resources from the user's options.
  */
 export const destinationOf = async (
   server: string | undefined,

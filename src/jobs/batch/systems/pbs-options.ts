@@ -13,12 +13,16 @@ import { batchError } from '../program.ts';
 
 /**
  * The variables that pass settings to the batch script. They avoid the prefix FLOCKSTEP_, because
- * such variables are read as flags.
+ * flockstep reads such variables as command-line options.
  */
 export const VARIABLES = {
+  /** The ticket that authorizes the batch job (../tickets.ts). */
   ticket: 'flockstep_ticket',
+  /** Set if the batch job has a whole node, and so should use all of its CPUs. */
   wholeNode: 'flockstep_whole_node',
+  /** The time limit in seconds, in case the batch job cannot get it from qstat. */
   walltime: 'flockstep_walltime',
+  /** The submitter's OMP_NUM_THREADS, which PBS overwrites. */
   threads: 'flockstep_threads',
 } as const;
 
@@ -33,7 +37,8 @@ const ITEM = /(?:\\.|"[^"]*"|'[^']*'|[^,])+/gs;
 const NEXT_ATTRIBUTE = /,(?=\s*\w+\s*=)/;
 const REFUSED = /^(-[CIJXuz]|-Wblock=|-l(nodes|nodect)=)/;
 /**
- * Per-host resources. qsub rejects them alongside `-l select`, so they are moved into its value.
+ * Options that request per-host resources, which PBS calls a chunk. qsub rejects them alongside `-l
+ * select`, so they are moved into its value.
  */
 const OF_CHUNK = /^-l(ncpus|mem|vmem|ngpus|mpiprocs|ompthreads|host|vnode|arch)=/;
 /** Options that delay the start. They are omitted when submitting a replacement for a batch job. */
@@ -135,6 +140,10 @@ export const planPbsAllocation: BatchSystem['plan'] = async (request) => {
   return { options, fallbacks, name, scriptOpensLog, cluster: server };
 };
 
+/**
+ * Returns the resources that these qsub options request. For a whole node, CPUs are omitted,
+ * because the batch job uses all that the node has.
+ */
 export const pbsResourcesOf = (options: readonly string[]): Partial<Resources> => {
   const room = roomIn(parseChunk(valueOf(options, '-lselect=') ?? '1'));
   const isWholeNode = valueOf(options, `-v${VARIABLES.wholeNode}=`) !== undefined;

@@ -11,8 +11,8 @@ import { deleterOf, isRerun, pbsStateOf } from './pbs-queue.ts';
 import { processState } from '../../../host/process/process-table.ts';
 
 /**
- * The timeout per query. Several queries and a qsub must finish between TERM and KILL, which are 10
- * s apart by default (kill_delay).
+ * The timeout for each query while the job is ending. Several queries and a qsub must finish
+ * between TERM and KILL, which by default are 10 s apart (kill_delay).
  */
 const ENDING_TIMEOUT_MS = 3_000;
 /**
@@ -86,8 +86,8 @@ const usedMsOf = (job: PbsAttributes | undefined): number => {
 };
 
 /**
- * Returns null under Torque, whose qstat is incompatible. Torque sets PBS_WALLTIME, which
- * jobs/site/job-end.ts reads instead.
+ * Returns the time left in the enclosing PBS job, or null if unknown. Always null under Torque,
+ * whose qstat is incompatible. Torque sets PBS_WALLTIME, which jobs/site/job-end.ts reads instead.
  */
 export const pbsTimeLeftMs = (environment: Environment, { elapsedMs }: JobClock): number | null => {
   if (!isInJob(environment) || environment['PBS_WALLTIME'] !== undefined) return null;

@@ -49,6 +49,10 @@ const dependenciesOf = (job: PbsAttributes): string[] =>
     .filter((each) => each.startsWith('after'))
     .flatMap((each) => each.match(/(?<=:)[0-9]+(\[\d*\])?\.[^:@\\]+/g) ?? []);
 
+/**
+ * Explains why a job is waiting. `isLive` tells whether a job that it depends on is still in the
+ * queue. In PBS, state W means that a job is waiting for its start time, and H that it is held.
+ */
 const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait => {
   const comment = job.get('comment') ?? '';
   const letter = job.get('job_state');
@@ -79,7 +83,10 @@ const waitOf = (job: PbsAttributes, isLive: (id: string) => boolean): QueueWait 
   return { reason: holds === 'u' ? 'held by the user' : 'held by the site', isStuck: false };
 };
 
-/** qstat prints a time like ctime(3), in the local zone. */
+/**
+ * Converts a local time, which qstat prints as ctime(3) does, to YYYY-MM-DDTHH:MM:SS. It is parsed
+ * as UTC only so that its digits stay unchanged. Returns '' if it is missing or invalid.
+ */
 const localTimeIn = (text: string | undefined): string => {
   const ms = Date.parse(`${text ?? ''} UTC`);
   return text === undefined || Number.isNaN(ms) ? '' : new Date(ms).toISOString().slice(0, 19);

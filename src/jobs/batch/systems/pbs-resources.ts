@@ -16,6 +16,7 @@ const NAMES = { cpus: 'ncpus', memoryBytes: 'mem', gpus: 'ngpus' } as const;
 const MEGABYTE = 2 ** 20;
 const WORD_BYTES = 8;
 
+/** Parses a count, or a size such as `8gb` as bytes. The unit `w` stands for words. */
 const amountIn = (text: string | undefined): number | undefined => {
   const [, digits, prefix = '', unit] = /^(\d+)([kmgtp]?)([bw]?)$/i.exec(text ?? '') ?? [];
   if (digits === undefined) return undefined;

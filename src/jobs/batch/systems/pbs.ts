@@ -53,6 +53,7 @@ const exportedFor = (jobs: BatchJobs, environment: Environment): NodeJS.ProcessE
  */
 const UNANSWERED_STATUSES: ReadonlySet<unknown> = new Set([null, 15_010 % 256, 15_031 % 256]);
 
+/** Whether it is certain that the failed qsub queued nothing. */
 const isRefusal = ({ message, details }: FlockstepError): boolean =>
   message.includes('cannot connect to server') || !UNANSWERED_STATUSES.has(details.status);
 
@@ -108,8 +109,8 @@ export const pbs: BatchSystem<'PBS'> = {
     preamble: PREAMBLE,
     requeueLine: restartLine,
   },
-  // When a queued job is cancelled, its dependents stay held. When a held job is cancelled, they
-  // are deleted (job_abt in job_func.c).
+  // Cancelling a job prevents its dependents from ever starting: they stay held if it was queued,
+  // and are deleted if it was held (job_abt in PBS's job_func.c).
   losesDependents: true,
   // Grid Engine has no pbsnodes, and the wrappers that come with Slurm have no qselect.
   isInstalled: () =>

@@ -31,7 +31,9 @@ export const slurmEnvironment = (environment: Environment): NodeJS.ProcessEnv =>
   );
 };
 
-/** If no cluster is given, the command uses this host's cluster. */
+/**
+ * Returns the option that directs a command to `cluster`. Without it, the local cluster is used.
+ */
 export const onCluster = (cluster: string | undefined): string[] =>
   cluster === undefined ? [] : [`--clusters=${cluster}`];
 
@@ -72,10 +74,13 @@ export const settingOf = async (
 /** A set of nodes in one partition that have identical properties. */
 export interface NodeGroup {
   readonly partition: string;
+  /** Whether the partition is the cluster's default. */
   readonly isDefault: boolean;
   readonly isUp: boolean;
+  /** The partition's time limit for a job, or Infinity. */
   readonly minutesMax: number;
   readonly cpus: number;
+  /** The memory of each node. */
   readonly megabytes: number;
   /** The host names in Slurm's range notation, such as n[1-4]. */
   readonly hosts: string;
@@ -91,7 +96,10 @@ export const parseSlurmMinutes = (text: string): number | null => {
   return (Number(days ?? 0) * 24 + hours) * 60 + minutes + Math.ceil(seconds / 60);
 };
 
-/** Returns an empty list if sinfo fails, because the information is optional for all callers. */
+/**
+ * Lists the cluster's nodes. Returns an empty list if sinfo fails, because the information is
+ * optional.
+ */
 export const nodeGroups = async (cluster: string | undefined): Promise<NodeGroup[]> => {
   const words = ['--noheader', '--all', '--exact', '--format=%P|%a|%l|%c|%m|%N'];
   const lines = await runSlurmCommand(['sinfo', ...onCluster(cluster), ...words]).catch(

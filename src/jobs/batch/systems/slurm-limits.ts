@@ -9,6 +9,10 @@
  */
 import { fieldIn, nodeGroups, scontrolShow } from './slurm-commands.ts';
 
+/**
+ * Slurm's limits on trackable resources (TRES): in total (Grp), and per job, node, user and
+ * account.
+ */
 const LIMITS = ['GrpTRES', 'MaxTRESPJ', 'MaxTRESPN', 'MaxTRESPU', 'MaxTRESPA'];
 
 /** Reads lists such as `cpu=4,mem=2G` and `cpu=8(0),mem=N(0)`. Memory is in megabytes. */
@@ -43,7 +47,10 @@ const requestOf = async (
   return sizes.length === 0 ? request : request.set('cpu', Math.min(...sizes));
 };
 
-/** For each partition of the batch job, the names of the QOS that apply there. */
+/**
+ * For each partition of the batch job, returns the names of the QOS that apply there. `job` is the
+ * batch job's line from `scontrol show job`.
+ */
 const qosNamesOf = async (job: string, cluster: string | undefined): Promise<string[][]> => {
   const partitions = fieldIn(job, 'Partition')?.split(',') ?? [];
   return (await scontrolShow(cluster, 'partition'))

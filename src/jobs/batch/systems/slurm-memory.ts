@@ -17,6 +17,7 @@ import { isWholeNode, sbatchOptionValue } from './slurm-options.ts';
 const MEGABYTE = 2 ** 20;
 
 interface LimitedGroup extends NodeGroup {
+  /** The most memory that a job may request on one of these nodes. */
   readonly allowedMegabytes: number;
   /**
    * The default memory for a job that uses all of the node's CPUs. Undefined if the site has no
@@ -60,7 +61,8 @@ const withLimits = async (
 const exactly = (megabytes: number): string[] => [`--mem=${megabytes}M`];
 
 /**
- * Returns the largest --mem or --mem-per-cpu request that every node allows. Empty if the site's
+ * Returns the largest --mem or --mem-per-cpu request that every node allows, as a list with one
+ * alternative. The list is empty if the items specify no memory (`needed` is 0) and the site's
  * default gives at least as much.
  */
 const largestAmount = (groups: readonly LimitedGroup[], needed: number): string[][] => {
@@ -104,8 +106,9 @@ const forAllMemory = (
 };
 
 /**
- * Returns the memory options to add, followed by fallbacks in case the site rejects them. Used when
- * `options` do not specify memory.
+ * Returns alternative lists of memory options to add to `options`, which must not specify memory
+ * already. The first list is preferred, and the others are fallbacks in case the site rejects it.
+ * An empty list accepts the site's default memory.
  */
 export const memoryRequests = async (
   options: readonly string[],

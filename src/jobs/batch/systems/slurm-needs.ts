@@ -51,6 +51,7 @@ const cpusAsked = (options: readonly string[]): number =>
     countIn(options, 'mincpus') ?? 0,
   );
 
+/** The number of CPUs that the batch job gets. Undefined if the options do not determine it. */
 const cpusIn = (options: readonly string[]): number | undefined => {
   const isCounted = (countIn(options, 'cpus-per-task') ?? tasksIn(options)) !== undefined;
   const isOpen = isWholeNode(options) || has(options, OPEN_ENDED);
@@ -101,11 +102,16 @@ const optionsOfVariables = (options: readonly string[]): Map<string, string> =>
     }),
   );
 
+/** Like `slurmResourcesOf`, but includes the requested GPUs even for a whole node. */
 const roomAsked = (options: readonly string[]): Partial<Resources> => {
   const gpus = gpusAsked(options);
   return { ...slurmResourcesOf(options), ...(gpus && { gpus }) };
 };
 
+/**
+ * Throws E_USAGE if the options, or an SBATCH_ variable, request less than `least`, which is what
+ * the largest item needs.
+ */
 const refuseShortage = (options: readonly string[], least: Resources): void => {
   const shortage = describeResourceShortage(roomAsked(options), least);
   if (shortage !== null) refuseOption(shortage);
@@ -115,6 +121,10 @@ const refuseShortage = (options: readonly string[], least: Resources): void => {
   }
 };
 
+/**
+ * Returns a --mincpus option if the options request too few CPUs for the largest item (`least`).
+ * With --mem-per-cpu, the item's memory may require additional CPUs.
+ */
 const forCpus = (options: readonly string[], least: Resources): string[] => {
   const perCpu = bytesIn(options, 'mem-per-cpu') ?? Infinity;
   const count = Math.max(least.cpus, Math.ceil(least.memoryBytes / perCpu));

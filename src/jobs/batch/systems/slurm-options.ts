@@ -80,6 +80,9 @@ export const sbatchOptionValue = (options: readonly string[], name: string): str
 export const withoutOptions = (options: readonly string[], ...names: readonly string[]): string[] =>
   options.filter((word) => !names.includes(parseSbatchOption(word).name));
 
+/**
+ * Whether --exclusive is given without a value. With one, such as `user`, the node may be shared.
+ */
 export const isWholeNode = (options: readonly string[]): boolean =>
   sbatchOptionValue(options, 'exclusive') === '';
 

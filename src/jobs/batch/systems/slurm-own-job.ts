@@ -125,6 +125,7 @@ export const slurmTimeLeftMs = (
 const megabytes = (text = ''): number | null =>
   /^[1-9][0-9]{0,9}$/.test(text) ? Number(text) * MEGABYTE : null;
 
+/** The memory granted to the enclosing Slurm job on this node, or null if unknown. */
 export const memoryBytes = (environment: Environment): number | null => {
   if (environment['SLURM_JOB_ID'] === undefined) return null;
   const ofNode = megabytes(environment['SLURM_MEM_PER_NODE']);
@@ -170,7 +171,10 @@ const isStillRunning = async (environment: Environment, signal: AbortSignal): Pr
   return leftMs > WARNING_MS.min && leftMs <= WARNING_MS.max;
 };
 
-/** Slurm sends CONT before each TERM, and a user's `kill` does not. */
+/**
+ * Whether the TERM just received came from Slurm, which sends CONT before each TERM. A user's
+ * `kill` does not.
+ */
 const isFromSlurm = async (environment: Environment, term: TermContext): Promise<boolean> => {
   if (environment['SLURM_JOB_ID'] === undefined) return false;
   if (!term.hasContinued() && isInSlurmStep(environment))
@@ -184,6 +188,7 @@ export const isSlurmJobEnding = async (
 ): Promise<boolean> =>
   (await isFromSlurm(environment, term)) && !(await isStillRunning(environment, term.signal));
 
+/** Whether the TERM just received is Slurm's advance warning of the time limit. */
 export const isEarlyWarning = async (
   environment: Environment,
   term: TermContext,

@@ -116,6 +116,9 @@ export interface PendingSlurmJob {
 /**
  * Whether the job can start in none of its partitions, according to the limits that sinfo shows. A
  * job may list several partitions, but Slurm's pending reason describes only one of them.
+ *
+ * If `kind` is 'person', a partition that is not up also counts as unusable. Otherwise it does not,
+ * because the job could start there once it reopens.
  */
 const fitsNoPartition = async (
   { partitions, cluster, number }: PendingSlurmJob,

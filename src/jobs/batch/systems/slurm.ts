@@ -237,7 +237,10 @@ const STATES: Readonly<Record<string, BatchJob['state']>> = {
   COMPLETING: 'ending',
 };
 
-/** With PrivateData=jobs, squeue silently omits other users' jobs, unless it runs as root. */
+/**
+ * Throws if the batch jobs belong to another user and Slurm may hide them. With PrivateData=jobs,
+ * squeue silently omits other users' jobs, unless it runs as the root user.
+ */
 const checkVisible = async (
   { user }: BatchJobs,
   clusters: readonly (string | undefined)[],
