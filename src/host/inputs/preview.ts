@@ -16,7 +16,9 @@ import { InputStore } from './files/store.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 
 export interface Preview {
+  /** The number of items that the input options select. */
   readonly items: number;
+  /** How many of those items would run. */
   readonly toRun: number;
   /**
    * The placeholder values of the first items. Unless the job is new, each includes the reason why
@@ -24,8 +26,10 @@ export interface Preview {
    */
   readonly first: readonly (CommandValues & {
     readonly reason?: string;
+    /** Why a run would reject the item's `--makes` paths, if it would. */
     readonly refusal?: string;
   })[];
+  /** The inputs that the scan rejected, each with the reason in `text`. */
   readonly refused: readonly { readonly name: string; readonly text: string }[];
   /**
    * What a run would back up, delete or overwrite at the items' `--makes` paths. Empty if `preview`
@@ -39,10 +43,12 @@ export interface OpenItem {
   /** The item's key, if the job has a ledger. */
   readonly item?: string;
   readonly name: string | null;
+  /** The item's stable identity, such as its file's path. Default: the name. */
   readonly origin?: string | undefined;
   readonly parameters?: Parameters | undefined;
 }
 
+/** A callback that receives each item that would run. */
 export type OnOpen = (parameters: Parameters, item: OpenItem) => void;
 
 export type PreviewOptions = Omit<CorpusOptions, 'epoch'>;
@@ -70,7 +76,11 @@ export const previewCorpus = (options: CorpusOptions): RealCorpus => {
   return new RealCorpus({ ...options, isPreview: true, store });
 };
 
-/** The placeholder values for an item's command, or null if its input cannot be opened. */
+/**
+ * Returns the placeholder values for an item's command, or null if its input cannot be opened.
+ * `input.stored` means that the job has a copy of the input, and `input.adopted` that the input is
+ * another item's output. `output` is the output directory.
+ */
 export const commandValuesOf = async (
   corpus: InputPort,
   input: Omit<FoundInput, 'stored'> & { readonly stored?: boolean; readonly adopted?: boolean },
@@ -92,8 +102,9 @@ export const commandValuesOf = async (
 };
 
 /**
- * Scans all inputs as a single master would, and calls `onInput` for each. Resolves to the rejected
- * inputs.
+ * Scans all inputs as a single master would, and calls `onInput` for each. `known` describes the
+ * items that the job already has, so that new ones are numbered after them. Resolves to the
+ * rejected inputs.
  */
 export const scanInputs = async (
   corpus: InputPort,
@@ -120,7 +131,7 @@ const withDigest = async (corpus: InputPort, input: FoundInput): Promise<FoundIn
 
 /**
  * Previews the inputs. `count` is the number of items to describe. `onOpen` is called for every
- * item that would run.
+ * item that would run. Items outside `scope` are counted in `items`, but would not run.
  */
 export const preview = async (
   options: PreviewOptions,

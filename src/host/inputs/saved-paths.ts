@@ -16,6 +16,7 @@ import { listEntries } from '../fs/listing.ts';
 import { settleSaved } from './paths/saved-files.ts';
 
 export class SavedPaths {
+  /** The directory that holds the notes. */
   private readonly directory: string;
 
   constructor(directory: string) {
@@ -47,7 +48,10 @@ export class SavedPaths {
     }
   }
 
-  /** The path is stored in relative form, so that it stays valid when the project moves. */
+  /**
+   * Returns the content of a path's note: the path relative to the directory of notes, so that it
+   * stays valid when the project moves.
+   */
   private nameOf(path: string): Buffer {
     return bytesOfText(relative(this.directory, path));
   }

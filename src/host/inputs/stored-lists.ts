@@ -8,6 +8,7 @@ import { layout } from '../../base/records/layout.ts';
 import { writeHint } from '../fs/job-links.ts';
 import type { Placeholders, ValuesSpec } from './values/load.ts';
 
+/** The list files that a selection was read from and, if it has values, how they were read. */
 export type Lists = Pick<InputLists, 'files' | 'values'>;
 
 /**

@@ -35,6 +35,7 @@ const FILE_CHARACTERS = 2 * 1024 * 1024;
 const FILE_BYTES_MAX = 4 * FILE_CHARACTERS;
 const FILE_NAME = /^([1-9][0-9]{0,9})\.([0-9a-f]{64})$/;
 
+/** Lists the job's order files, of all selections. */
 const filesOf = async ({ directory, epoch }: Job): Promise<OrderFile[]> => {
   const ordersPath = layout.orders(epoch);
   return ((await listInJob(directory, epoch, ordersPath)) ?? []).flatMap((name) => {
@@ -82,7 +83,10 @@ const store = async (job: SelectionOfJob, text: string): Promise<string> => {
   return digest;
 };
 
-/** Reuses the order files of an unchanged list. Resolves to false if any is missing. */
+/**
+ * Reuses the order files of an unchanged list, given their `digests`. Resolves to false if any is
+ * missing. `persist` retries a step whose file operations fail transiently.
+ */
 export const reuseOrder = async (
   digests: readonly string[],
   { persist = (step) => step() }: Pick<ScanShare, 'persist'>,
@@ -94,8 +98,8 @@ export const reuseOrder = async (
 };
 
 /**
- * Passes a scan's entries through while storing the positions of its inputs. Appends the digest of
- * each stored file to `digests`.
+ * Passes a scan's entries through while storing the positions of its inputs, unless this is the
+ * job's first selection. Appends the digest of each stored file to `digests`.
  */
 export const withStoredOrder: typeof storingPositions = (entries, share, job, digests) =>
   job.selection <= 1 ? entries : storingPositions(entries, share, job, digests);

@@ -24,8 +24,10 @@ import {
 const CACHED_LENGTH_MIN = 100_000;
 
 interface Entry {
+  /** The directory that contains the cache directory. */
   readonly parent: string;
   readonly key: string;
+  /** The cached code, or null if none is stored yet or it is damaged. */
   readonly code: Buffer | null;
 }
 
@@ -87,6 +89,10 @@ const findEntry = (path: string, source: string): Entry | null => {
 const addsFunctions = (run: number | null): boolean =>
   run !== null && Number.isInteger(Math.sqrt(run));
 
+/**
+ * Counts this run, and writes the script's compiled code if the cache is missing, was rejected by
+ * V8 or is due for an update.
+ */
 const save = (parent: string, key: string, script: Script): void => {
   // Check the directory again, because it may have been removed or replaced since startup.
   const cacheDirectory = openCacheDirectory(parent);

@@ -44,6 +44,7 @@ export interface ChildEnd {
   readonly timedOut: boolean;
 }
 
+/** A deadline timer that fires this late is taken as a sign that the event loop was blocked. */
 const LATE_TIMER_MS = 2_000;
 
 export class Child {

@@ -27,6 +27,7 @@ const STOP_WAIT_MS_MAX = 1_000;
  */
 const SEARCHES_MAX = 20;
 
+/** The start time of this process. No older process can belong to one of its commands. */
 let hostStartTicks: number | undefined;
 let tableOfTurn: readonly ProcessState[] | null = null;
 /**
@@ -54,6 +55,7 @@ const send = (each: ProcessState, signal: NodeJS.Signals): void => {
   if (stateNow(each) !== null) signalEach([each.pid], signal);
 };
 
+/** Blocks this thread until the process has stopped or exited, or until `untilMs`. */
 const awaitStop = (each: ProcessState, untilMs: number): void => {
   const never = new Int32Array(new SharedArrayBuffer(4));
   while (stateNow(each)?.isStopped === false && performance.now() < untilMs)
@@ -101,6 +103,7 @@ export class Descendants {
     return this.known;
   }
 
+  /** Returns the live processes in `table` that belong to the command. */
   private among(table: readonly ProcessState[]): readonly ProcessState[] {
     const since = (hostStartTicks ??= processState(process.pid)?.startTicks ?? 0);
     const processes = table.filter(({ isAlive, startTicks }) => isAlive && startTicks >= since);
@@ -133,6 +136,9 @@ export class Descendants {
    * Stops all processes of the command. Uses SIGSTOP, because the kernel discards SIGTSTP in an
    * orphaned process group. Skips processes that are already stopped, so that `resume` does not
    * wake them.
+   *
+   * Callers pass no arguments. The parameters carry the state of the repeated searches: the pids
+   * handled so far, and the number of this search.
    */
   suspend(seen = new Set<number>(), searches = 1): void {
     const all = this.search();

@@ -31,6 +31,7 @@ const whyNotExecutable = (path: string): NotExecutable | null => {
 /** The search path of execvp if PATH is unset. */
 export const PATH_DEFAULT = '/bin:/usr/bin';
 
+/** Either the program's file, or a message that explains why it cannot be run. */
 type Located =
   | { readonly file: string; readonly refusal: null }
   | { readonly file: null; readonly refusal: string };

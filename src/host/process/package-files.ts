@@ -8,8 +8,9 @@ import { refuseUsage } from '../../base/errors/errors.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
 /**
- * Do not change these paths. They must stay valid across an upgrade, because queued batch scripts
- * and running masters from releases up to 0.2.0 refer to them.
+ * The files' paths, relative to the package root. Do not change them. They must stay valid across
+ * an upgrade, because queued batch scripts and running masters from releases up to 0.2.0 refer to
+ * them.
  */
 export const PACKAGE_FILES = {
   manifest: 'package.json',

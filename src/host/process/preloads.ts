@@ -6,9 +6,13 @@
  * python/flockstep/_preloads.py does the same for the processes that Python starts.
  */
 
+/** The variable that passes the unmodified NODE_OPTIONS to the child. */
 const ORIGINAL = 'FLOCKSTEP_ORIGINAL_NODE_OPTIONS';
 
-/** Node splits at spaces outside double quotes. A backslash escapes only inside them. */
+/**
+ * Matches one argument in NODE_OPTIONS. Node splits the variable at spaces outside double quotes,
+ * and a backslash escapes only inside them.
+ */
 const ARGUMENT = /(?:[^ "]|"(?:\\.|[^"\\])*")+/gs;
 const PRELOAD = /^(?:-r|--require|--import|--(?:experimental[-_])?loader)(?:=|$)/;
 /**

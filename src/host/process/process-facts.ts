@@ -11,6 +11,10 @@ import { processState } from './process-table.ts';
 import { childrenOf } from './process-tree.ts';
 
 export interface ProcessFacts {
+  /**
+   * 'absent' if the process has exited or is not visible, 'stopped' if a signal or debugger has
+   * stopped it, 'in-call' if it is blocked in a system call, and 'there' if it is running or idle.
+   */
   readonly state: 'absent' | 'stopped' | 'in-call' | 'there';
   /** The kernel function in which the process is blocked, or ''. */
   readonly waitsIn: string;

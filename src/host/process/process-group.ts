@@ -21,7 +21,10 @@ import { signalEach } from './process-tree.ts';
  */
 const MARK_VARIABLE = 'FLOCKSTEP_HOST';
 
-/** Appends `mark` to any inherited marks, because a command may itself run flockstep. */
+/**
+ * Returns the variable that adds `mark` to an environment. Any inherited marks are kept, because a
+ * command may itself run flockstep.
+ */
 export const markVariable = (
   environment: NodeJS.ProcessEnv,
   mark: string,
@@ -76,6 +79,7 @@ export const isGroupAlive = (leader: number): boolean => {
   return listPids().some(isLiveMember);
 };
 
+/** The signal's bit in the signal masks of /proc, such as `ProcessState.caughtSignals`. */
 export const signalBit = (signal: NodeJS.Signals): number => 1 << (constants.signals[signal] - 1);
 
 /** The process groups in which some member has a handler for the signal. */

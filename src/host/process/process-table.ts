@@ -30,6 +30,7 @@ export interface ProcessState {
   readonly waitStatus: number;
   /** Bit n - 1 is set if the process has a handler for signal n, up to 31. */
   readonly caughtSignals: number;
+  /** The signals that the process ignores, in the same form as `caughtSignals`. */
   readonly ignoredSignals: number;
 }
 
@@ -63,7 +64,7 @@ export const readProcessTable = (): ProcessState[] =>
 let shared = { atMs: Number.NEGATIVE_INFINITY, table: [] as readonly ProcessState[] };
 
 /**
- * Returns a cached table that may be up to SHARED_MS old. Recheck an entry with `stateNow` before
+ * Returns a cached table that may be up to `SHARED_MS` old. Recheck an entry with `stateNow` before
  * acting on it.
  */
 export const recentProcessTable = (): readonly ProcessState[] => {
@@ -72,7 +73,7 @@ export const recentProcessTable = (): readonly ProcessState[] => {
   return shared.table;
 };
 
-/** Null if the process has ended, even if another one has its pid now. */
+/** Reads a process's state again. Null if it has ended, even if another one has its pid now. */
 export const stateNow = ({
   pid,
   startTicks,

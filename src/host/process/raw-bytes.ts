@@ -36,8 +36,9 @@ export const exactArguments = (words: readonly string[]): readonly string[] => {
 };
 
 /**
- * The variables with raw bytes, except those that this process has changed. process.env omits a
- * variable whose name has raw bytes.
+ * Returns the inherited environment variables that have raw bytes, except those that this process
+ * has changed since. They are read from /proc, because `process.env` corrupts such a value, and
+ * omits the variable altogether if its name has raw bytes.
  */
 export const rawVariables = (): Record<string, string> =>
   Object.fromEntries(
@@ -58,7 +59,7 @@ export const workingDirectory = (): string => {
   return path.includes(REPLACEMENT) ? textOfBytes(realpathSync.native('.', 'buffer')) : path;
 };
 
-/** Throws E_USAGE if `text`, the value of `what`, has raw bytes. */
+/** Throws E_USAGE if `text` has raw bytes. `what` introduces the text in the message. */
 export const requireUtf8 = (what: string, text: string): void => {
   if (!hasRawBytes(text)) return;
   const why =

@@ -23,6 +23,10 @@ const isPrivate = (path: string): boolean => {
   return uid === process.getuid?.() && (mode & 0o170_077) === 0o040_000;
 };
 
+/**
+ * Creates the registry in the first usable directory of `parents` if necessary, and returns its
+ * path. Throws E_STORE if none is usable.
+ */
 export const openRegistry = (parents: readonly string[] = parentsHere()): string => {
   let cause = 'no temporary directory';
   for (const place of parents) {

@@ -22,7 +22,10 @@ import { openRegistry } from './registry.ts';
 import { threadsOf, treeOf } from './process-tree.ts';
 import { unlessFailing } from '../../base/errors/expected-failures.ts';
 
-/** A mark is a symbolic link, so that its name and content appear atomically. */
+/**
+ * Matches a mark's file name, `run.PID.START_TICKS.TAG.RANDOM`. A mark is a symbolic link to the
+ * job's coordination directory, so that its name and content appear atomically.
+ */
 const MARK_NAME = /^run\.(\d+)\.(\d+)\.(\w+)/;
 /** Processes that start within this interval may be background commands of the same script. */
 const TOGETHER_MS = 3_000;
@@ -64,8 +67,8 @@ const ownMarks = new Map<string, string[]>();
 const digestOf = (dir: string): string => createHash('sha256').update(dir).digest('hex');
 
 /**
- * Ignores failures: marks only order the steps of a script, so a host without a usable registry can
- * still run jobs.
+ * Creates a mark for this process's run of the job in `dir`. Failures are ignored: marks only order
+ * the steps of a script, so a host without a usable registry can still run jobs.
  */
 const addMark = (dir: string, tag: string): void =>
   void unlessFailing(() => {
@@ -75,6 +78,7 @@ const addMark = (dir: string, tag: string): void =>
     ownMarks.get(dir)?.push(path);
   });
 
+/** Calls `run`, and keeps a start mark for the job in `dir` until it has finished. */
 export const withStartMark = async <T>(dir: string, run: () => Promise<T>): Promise<T> => {
   // Called for its side effect of removing stale marks, which would otherwise accumulate on a host
   // that never runs a pipeline.
@@ -143,7 +147,10 @@ export const startedTogether = (): ProcessState[] => {
 const isAwake = (pid: number): boolean =>
   threadsOf(pid).some((thread) => /[RDTt]/.test(processState(Number(thread))?.letter ?? ''));
 
-/** Resolves once the process or a descendant has a mark, or is evidently not loading flockstep. */
+/**
+ * Resolves once the process `other` or one of its descendants has a mark, or once it is evidently
+ * not loading flockstep.
+ */
 export const awaitMark = async (other: ProcessState): Promise<void> => {
   // When the other process was last seen awake. The initial 0 is the start of our own process, from
   // which `performance.now()` counts.

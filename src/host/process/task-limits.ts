@@ -20,9 +20,9 @@ const CAP_SYS_ADMIN = 21n;
 const CAP_SYS_RESOURCE = 24n;
 
 /**
- * Whether this process is exempt from `ulimit -u`. The kernel exempts root and processes with
- * CAP_SYS_ADMIN or CAP_SYS_RESOURCE, but not if they have these privileges only inside a user
- * namespace.
+ * Whether this process is exempt from `ulimit -u`. `status` is the text of /proc/self/status. The
+ * kernel exempts root and processes with CAP_SYS_ADMIN or CAP_SYS_RESOURCE, but not if they have
+ * these privileges only inside a user namespace.
  */
 const isExempt = (status: string): boolean => {
   if (!/^(\s*0\s+0\s+4294967295\s*)?$/.test(textOrEmpty('/proc/self/uid_map'))) return false;
@@ -41,7 +41,7 @@ const threadsOfUser = (): number => {
   }, 0);
 };
 
-/** Null if the limit is ample or does not apply. */
+/** Returns the limit that `ulimit -u` sets, or null if it is ample or does not apply. */
 export const userTaskLimit = (): TaskLimit | null => {
   const max = ownLimit('Max processes');
   if (max >= TASKS_PLENTY || isExempt(textOrEmpty('/proc/self/status'))) return null;

@@ -25,9 +25,9 @@ const THREADS_OF_MASTER = 64;
 const THREADS_IN_ALL = 256;
 
 /**
- * Matches a limit of fewer than 1000 processes or less than 10 GB of address space. Under such a
- * limit the pool keeps its default size, because libuv reserves 8 MiB per thread and aborts if it
- * cannot start one.
+ * Matches a limit of fewer than 1000 processes or less than 10 GB of address space, in a line of
+ * /proc/self/limits or in a cgroup's pids.max. Under such a limit the pool keeps its default size,
+ * because libuv reserves 8 MiB per thread and aborts if it cannot start one.
  */
 const TIGHT_LIMIT = '^(Max processes +[0-9]{1,3} |Max address space +[0-9]{1,10} |[0-9]{1,3}$)';
 
@@ -100,4 +100,5 @@ const threadsOf = (poolSize: string | undefined): number =>
 export const addedThreads = (masters: number): number =>
   threadsOf(poolVariables(masters)[SIZE]) - THREADS_DEFAULT;
 
+/** The size of this process's pool, according to its environment when this module was loaded. */
 export const poolThreads = threadsOf(process.env[SIZE]);

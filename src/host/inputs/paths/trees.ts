@@ -2,8 +2,8 @@
  * Lists everything that deleting a path would remove. Unlike the listings in path-states.ts, which
  * are used to compare inputs, a tree does not follow links and includes entries such as `.git`.
  *
- * On FUSE, another client's write to a file may go unnoticed if this client has cached the file as
- * empty.
+ * Limitation: on FUSE, a tree may miss another client's write to a file that this client has cached
+ * as empty.
  */
 import { hash } from 'node:crypto';
 import type { BigIntStats } from 'node:fs';
@@ -34,8 +34,10 @@ export interface Tree {
 export const pathIn = (root: string, name: string): string =>
   name === '.' ? root : `${root}/${name}`;
 
+/** Returns the path of `name` in the directory that contains `path`. */
 export const beside = (path: string, name: string): string => tidyPath(`${dirname(path)}/${name}`);
 
+/** Resolves symbolic links, and preserves bytes that are not UTF-8. Null on any failure. */
 export const realOf = (path: string): Promise<string | null> =>
   realpath(bytesOfText(path), 'buffer').then(textOfBytes, onFailure(null));
 
@@ -62,6 +64,7 @@ export const cachedLstat: Lstat = (path) =>
   });
 
 const FUSE_SUPER_MAGIC = 0x65735546;
+/** Caches whether each device is a FUSE mount. */
 const fuseDevices = new Map<bigint, Promise<boolean>>();
 
 const isOnFuse = (path: Buffer, { dev }: BigIntStats): Promise<boolean> => {
@@ -90,7 +93,7 @@ const entriesOf = async (
   return examineEach(names, (name) => lstat(`${directory}/${name}`));
 };
 
-/** The tree is empty if the root is absent. */
+/** Lists `root` and everything below it. The tree is empty if `root` does not exist. */
 export const readTree = async (root: string, lstat = freshLstat): Promise<Tree> => {
   const [files, directories] = [new Map<string, BigIntStats>(), new Map<string, BigIntStats>()];
   const top = await lstat(root);

@@ -39,6 +39,10 @@ const columnChangeNotice = (
   );
 };
 
+/**
+ * Records a table's columns in the job's catalog, and compares them with the earlier ones. The
+ * catalog lists each distinct set of columns once, with the most recently used set last.
+ */
 export const recordColumns = async (
   catalog: SourceCatalog,
   columns: readonly string[],

@@ -8,6 +8,7 @@ import { NUMBER } from './header.ts';
 import type { ValueLine, LoadedValues } from './loaded.ts';
 import { quoteCell } from './rows.ts';
 
+/** One list of values: the words after one `:::`, or the lines of one file. */
 export interface ValueGroup {
   /** The group's file name or number, for messages. */
   readonly name: string;
@@ -76,7 +77,7 @@ export const namesAfter = (
 
 /**
  * Yields every combination of a table row with an entry of `groups`. An invalid row is yielded only
- * once.
+ * once. `whyNotItem` returns the reason for rejecting a combination, or null if it is valid.
  */
 export function* productOf(
   table: LoadedValues,

@@ -33,12 +33,14 @@ export const columnWords = (command: readonly string[]): string[] => [
   ...wordsOf(command, VARIABLE),
 ];
 
+/** Returns the first cell of the row that is one of `words`. */
 const wordIn = ({ cells }: RawRow, words: readonly string[]): string | undefined =>
   cells.map((cell) => cell.trim()).find((cell) => words.includes(cell));
 
 export const isComment = ({ cells: [first = ''] }: RawRow): boolean =>
   first.trimStart().startsWith('#');
 
+/** Returns the non-empty values of column `at`, trimmed. */
 const columnOf = (rows: readonly RawRow[], at: number): string[] =>
   rows.map(({ cells }) => (cells[at] ?? '').trim()).filter((cell) => cell !== '');
 
@@ -55,7 +57,10 @@ const hasYears = (names: readonly string[], below: readonly RawRow[]): boolean =
   return years.length > 1 && years.every(isNext) && !years.some(isAboveYears);
 };
 
-/** Returns a cell that looks like data rather than a column name, if the row has one. */
+/**
+ * Returns a cell that looks like data rather than a column name, if the row has one: a number, or a
+ * value that equals or resembles another in its column.
+ */
 const findDataCell = (row: RawRow, below: readonly RawRow[]): string | undefined => {
   const names = row.cells.map((cell) => cell.trim());
   const areYears = hasYears(names, below);
@@ -150,6 +155,10 @@ const isBesideRowNames = ({ above: [top, other], row, below }: Split): boolean =
   [row, ...below].every(({ cells }) => cells.length === 2 && cells[0] !== '') &&
   findDataCell(row, below) !== undefined;
 
+/**
+ * Returns the index of the likeliest header, after any comments and titles. `isNamed` tells whether
+ * a row contains a column name that the command uses, which identifies it as the header.
+ */
 const indexOfHeader = (rows: readonly RawRow[], isNamed: (row: RawRow) => boolean): number => {
   if (isBesideRowNumbers(rows)) return 0;
   const wide = rows.findIndex((row) => !isComment(row) && countValues(row) > 1);

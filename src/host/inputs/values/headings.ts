@@ -22,6 +22,7 @@ const RENUMBERED =
 interface Columns {
   /** The index and name of each column that is used. */
   readonly columns: readonly { readonly at: number; readonly name: string }[];
+  /** Messages that tell the user how the columns were named. */
   readonly remarks: readonly string[];
   /** True if whitespace around the values should be removed. */
   readonly isTrimmed: boolean;
@@ -70,6 +71,7 @@ const mayHaveRowNames = (header: RawRow, below: readonly RawRow[]): boolean => {
   return isCounted || new Set(names).size === names.length;
 };
 
+/** Throws E_USAGE if the rows have more cells than the header, so that values may be misaligned. */
 const refuseShifted = (header: RawRow, rows: readonly RawRow[]): void => {
   const [first = header] = rows;
   const width = rowWidthOf(first);
@@ -116,7 +118,7 @@ const refusePositions = (
 
 /**
  * Returns the columns of a table with a header. Throws E_USAGE if the values may be misaligned with
- * their headings.
+ * their headings. `isMultiplied` means that the rows are combined with `:::` values.
  */
 export const namedColumns = (
   header: RawRow,
@@ -158,8 +160,10 @@ export const namedColumns = (
 /**
  * Returns a row's extra values to the right of the table's `width` columns, such as a note in the
  * margin. They become columns of this row only. An item is identified by its columns and values, so
- * adding the column to the whole table would make every row run again. Returns null if the row must
- * be rejected.
+ * adding the column to the whole table would make every row run again.
+ *
+ * Returns null if the row must be rejected: it may be shifted, it is too wide, or the name of an
+ * extra column is already among `names`.
  */
 export const extraValuesOf = (
   row: RawRow,
@@ -174,6 +178,9 @@ export const extraValuesOf = (
   return values.some(({ name }) => names.includes(name)) ? null : values;
 };
 
+/**
+ * Returns the columns of a table without a header, named 1, 2 and so on. `top` is its first row.
+ */
 export const numberedColumns = (top: RawRow, rows: readonly RawRow[]): Columns => {
   const length = rows.reduce((width, row) => Math.max(width, rowWidthOf(row)), 0);
   return {

@@ -20,6 +20,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
 type TableSpec = { readonly kind: 'table'; readonly file: string } & TableOptions;
 
+/** Where the values come from, as given by the input options. */
 export type ValuesSpec =
   /** One item per line. With `endsWithNul`, lines end with a NUL character. */
   | { readonly kind: 'lines'; readonly file: string; readonly endsWithNul: boolean }
@@ -115,6 +116,7 @@ const readLines = async (
   return { lines: () => linesOf(whole, endsWithNul), isGuessed };
 };
 
+/** Returns why the values are too large for one item, or null if they fit. */
 const whyNotItem = (values: readonly string[]): string | null => {
   const bytes = values.reduce((sum, value) => sum + Buffer.byteLength(value) + 1, -1);
   return bytes > VALUES_BYTES_MAX
@@ -161,6 +163,7 @@ const loadLines = async (
   };
 };
 
+/** Normalizes a column name so that spellings such as `Sample ID` and `sample_id` are equal. */
 const keyOf = (name: string): string => name.toLowerCase().replaceAll(/[\s_-]/g, '');
 
 /**
@@ -217,7 +220,8 @@ const checkNames = (placeholders: Placeholders, columns: readonly string[]): str
 const ROWS_PER_TEXT = 1024;
 
 /**
- * Stores the entries as JSON in buffers. As objects on the JavaScript heap, they would take several
+ * Validates a table's rows, and returns a function that iterates over the resulting entries. They
+ * are stored as JSON in buffers, because as objects on the JavaScript heap they would take several
  * times the memory.
  */
 const entriesOf = (
@@ -246,6 +250,10 @@ const entriesOf = (
   };
 };
 
+/**
+ * `isMultiplied` means that the rows will be combined with `:::` values. The command's placeholders
+ * are then not checked here, because they may refer to those values.
+ */
 const loadTable = async (
   { file, ...options }: TableSpec,
   placeholders: Placeholders,
@@ -286,7 +294,7 @@ const loadTable = async (
 /**
  * Checks two linked sources, whose values are paired in order. Empty lines are skipped, so an empty
  * line in only one source would shift all later pairs; that throws E_USAGE. Returns a notice if the
- * sources differ in length.
+ * sources differ in length. `headers` is the number of header lines in each: 0 or 1.
  */
 const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): string[] => {
   for (const [at, { line }] of one.lines.entries()) {
@@ -305,8 +313,13 @@ const checkLinked = (one: ValueGroup, other: ValueGroup, headers: number): strin
   ];
 };
 
+/**
+ * If `isLinked`, the values are paired in order with those of the previous column, instead of being
+ * combined with each of them.
+ */
 type LinkedColumn = ValueColumn & { readonly isLinked: boolean };
 
+/** Reads the sources. Each yields one group of columns: several if its header names several. */
 const readGroups = async (
   { sources, endsWithNul, hasHeader }: CombinationsSpec,
   access: Access,
@@ -371,6 +384,10 @@ const combine = (
   };
 };
 
+/**
+ * Checks the command's placeholders against all columns of the combinations. Returns notices, or
+ * throws E_USAGE.
+ */
 const checkCombined = (
   { hasHeader, table }: CombinationsSpec,
   placeholders: Placeholders,

@@ -4,6 +4,7 @@
  */
 import type { Parameters } from '../../../base/records/items/item.ts';
 
+/** One value of a list, with its line number, counting from 1. */
 export interface ValueLine {
   readonly line: number;
   readonly text: string;
@@ -27,7 +28,10 @@ export interface LoadedValues {
    */
   readonly added?: readonly string[];
   readonly entries: () => Iterable<ValueEntry>;
-  /** True if no two entries have the same text. */
+  /**
+   * True if no two entries are the same when their values are joined with spaces. That text can
+   * then serve as the item's name without a check for duplicates.
+   */
   readonly isDistinct: boolean;
   /**
    * Informational messages about how the values were read, such as the column names found. They are

@@ -9,8 +9,12 @@ export interface RawRow {
   /** The line of the file on which the row starts, counting from 1. */
   readonly line: number;
   readonly cells: readonly string[];
-  /** The indexes of the cells that had blanks before their opening quote, as in `a, "b"`. */
+  /**
+   * The indexes of the cells that had blanks before their opening quote, as in `a, "b"`. Such
+   * blanks suggest a hand-typed table, whose other cells are trimmed.
+   */
   readonly typedQuotes?: readonly number[];
+  /** True if the row comes from an .xlsx file rather than from delimited text. */
   readonly isOfWorkbook?: true;
   /** True if the row is hidden in the spreadsheet. */
   readonly isHidden?: boolean;

@@ -5,6 +5,7 @@
 import { columnWords, isComment } from './header.ts';
 import { countValues, refuseLine, type RawRow } from './rows.ts';
 
+/** The section that was chosen as the table. */
 export interface Section {
   /**
    * The section runs from `firstLine`, just after its title, up to but excluding `endLine`, the
@@ -12,6 +13,7 @@ export interface Section {
    */
   readonly firstLine: number;
   readonly endLine: number;
+  /** Messages that tell the user which section is read. */
   readonly remarks: readonly string[];
 }
 
@@ -32,10 +34,14 @@ export const roughRows = (text: string): RawRow[] =>
         .filter((row) => countValues(row) > 0 && !/^sep=/i.test(row.cells[0] ?? ''))
     : [];
 
+/** One of the file's sections, any of which may hold the table. */
 interface Part {
   readonly title: string;
+  /** The line of the title. */
   readonly line: number;
+  /** The line of the next title, or Infinity for the last section. */
   readonly endLine: number;
+  /** The first row below the title. Undefined if the section is empty. */
   readonly head: RawRow | undefined;
 }
 
@@ -70,8 +76,9 @@ const likeliest = (parts: readonly Part[], words: ReadonlySet<string>): Part[] =
 };
 
 /**
- * Returns the section to read, or null if the file has fewer than two sections. Throws E_USAGE if
- * none is suitable.
+ * Returns the section to read, or null if the file should be read as an ordinary table, as when it
+ * has fewer than two sections. `headerLine` is the value of `--header-line`. Throws E_USAGE if no
+ * section is suitable.
  */
 export const findSection = (
   rows: readonly RawRow[],

@@ -9,7 +9,10 @@
 import { isComment } from './header.ts';
 import { countValues, isEmpty, refuseLine, type RawRow } from './rows.ts';
 
-/** In order of preference. The comma comes late, because it may be a decimal comma. */
+/**
+ * The candidate separators, in order of preference. The comma comes after the semicolon, because it
+ * may be a decimal comma.
+ */
 const SEPARATORS = ['\t', ';', ',', '|'] as const;
 /**
  * The separator for a one-column table: a character that does not occur in tables, so that each
@@ -38,12 +41,14 @@ interface QuotedCell {
   readonly text: string;
   /** The offset of the separator or line end that follows. */
   readonly end: number;
+  /** True if blanks precede the opening quote, which suggests that the table was typed by hand. */
   readonly isTyped: boolean;
 }
 
 class Splitter {
   private readonly text: string;
   private readonly separator: string;
+  /** Matches everything up to the next separator or line end. */
   private readonly plain: RegExp;
   private readonly blanks: RegExp;
   private at = 0;
@@ -116,6 +121,7 @@ class Splitter {
     return { text: inside.replaceAll('""', '"'), end, isTyped };
   }
 
+  /** Returns the offset just after the match of `pattern` that starts at `at`. */
   private after(pattern: RegExp, at: number): number {
     pattern.lastIndex = at;
     return pattern.test(this.text) ? pattern.lastIndex : at;
@@ -144,6 +150,10 @@ const usualOf = (lengths: readonly number[]): { length: number; share: number } 
   return { length, share: count / Math.max(1, lengths.length) };
 };
 
+/**
+ * Chooses the separator that splits the largest fraction of the first rows into the same number of
+ * cells, two or more. Returns NO_SEPARATOR for a one-column table.
+ */
 const detectSeparator = (text: string): string => {
   const prefix = text.slice(0, HEAD_CHARACTERS).replaceAll(LINE_END, '\n');
   const cut = text.length > HEAD_CHARACTERS ? prefix.lastIndexOf('\n') : -1;

@@ -24,6 +24,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 export interface TableOptions {
   /** The line number of the header, or 'none'. By default the header is detected. */
   readonly header?: number | 'none';
+  /** The name or number of the worksheet to read (`--sheet`). */
   readonly sheet?: string;
   readonly skipsHiddenRows?: boolean;
   /**
@@ -194,6 +195,7 @@ const buildTable = (
   };
 };
 
+/** Like `buildTable`, for delimited text. */
 const buildSeparatedTable: typeof buildTable = (rows, options, command) => {
   try {
     return buildTable(rows, options, command);
@@ -216,6 +218,7 @@ const MARK = randomUUID();
 const STRING_OR_NUMBER =
   /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d+(?:\.\d+)?(?:[eE][-+]?\d+)?|-?Infinity|NaN/g;
 
+/** Parses a line of JSON, with its numbers as marked strings. Null unless it is an object. */
 const objectOf = (line: string): Record<string, unknown> | null => {
   const marked = line.replaceAll(STRING_OR_NUMBER, (found) =>
     found.startsWith('"') ? found : `"${MARK}${found}"`,
@@ -233,6 +236,7 @@ const isTooDeep = (line: string): boolean => {
   return false;
 };
 
+/** Converts a value from `objectOf` to the text of a cell, restoring the text of its numbers. */
 const cellOf = (value: unknown): string => {
   if (value === null || value === undefined) return '';
   if (typeof value === 'string')
@@ -326,7 +330,10 @@ const parseTable = async (
   return readJsonLines(withNewlines(content));
 };
 
-/** `content` is either text or the bytes of a workbook. Throws E_USAGE with a one-line message. */
+/**
+ * Reads a table from `content`, which is either text or the bytes of a workbook. The placeholders
+ * of `command` help to identify the header. Throws E_USAGE with a one-line message.
+ */
 export const readTable = async (
   content: string | Buffer,
   options: TableOptions,

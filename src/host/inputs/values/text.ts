@@ -98,6 +98,7 @@ class LineLimits {
    * count is taken as the number of lines, so that CR LF does not count as two.
    */
   private readonly counts: Map<number, number>;
+  /** The length so far of the line that the previous chunk left unfinished. */
   private lineBytes = 0;
 
   constructor(endsWithNul: boolean) {
@@ -126,11 +127,14 @@ class LineLimits {
 }
 
 export interface Access {
+  /** Aborts a read from a pipe or standard input. The result is then empty. */
   readonly signal?: AbortSignal | undefined;
+  /** Stored copies of input files, which are read instead of the originals. */
   readonly copies?: Copies | undefined;
 }
 
 export interface TextReadOptions extends Access {
+  /** True if lines end with a NUL character instead of a line break (`--null`). */
   readonly endsWithNul: boolean;
   /** The error message for an unexpected NUL character. Not used with `endsWithNul`. */
   readonly whyNoNul: string;

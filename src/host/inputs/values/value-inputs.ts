@@ -47,6 +47,7 @@ import {
 import { checkSharedNames } from '../../../base/template/expansion.ts';
 import { ItemNames, NAME_CHARACTERS_MAX } from '../../../base/template/item-names.ts';
 
+/** A long loop yields to the event loop after this many entries, so that timers can run. */
 const ENTRIES_PER_TURN = 4096;
 /**
  * Entries are hashed in batches, because each hash update has a fixed cost. A batch of this size
@@ -80,7 +81,10 @@ class Names {
 const cutWithDigest = (text: string, id: string): string =>
   `${wellFormed(text.slice(0, NAME_CHARACTERS_MAX - 16))}…${id.slice(0, 12)}`;
 
-/** Expands the `--name` template for each entry, in order. Throws E_USAGE. */
+/**
+ * Expands the `--name` template for each entry, in order. An invalid entry gets null. Throws
+ * E_USAGE.
+ */
 const namesByTemplate = (
   template: string,
   { columns, entries, added }: LoadedValues,
@@ -96,6 +100,7 @@ const namesByTemplate = (
   });
 };
 
+/** Hashes the columns and entries together with `options`. Returns null if `signal` aborts. */
 const digestOf = async (
   { columns, entries }: LoadedValues,
   options: unknown,
@@ -118,12 +123,18 @@ interface ValuesOptions extends Placeholders {
   /** The column names that the command line may refer to. Default: those in `command`. */
   readonly used?: readonly string[];
   readonly nameTemplate?: string | undefined;
+  /** Prints a notice for the user. */
   readonly remark: (text: string) => void;
   /** Called with each item's values while the root master scans them. */
   readonly onValues?: (values: Parameters) => void;
-  /** Called once with the columns, before the root master scans the values. */
+  /**
+   * Called once with the columns, before the root master scans the values. `areNew` is true unless
+   * the job's previous run had the same columns.
+   */
   readonly onColumns?: (loaded: Pick<LoadedValues, 'columns' | 'added'>, areNew: boolean) => void;
+  /** The resources that each item requires, which may be read from its values. */
   readonly needs?: ItemNeeds | undefined;
+  /** Stored copies of the source files, which are read instead of the originals. */
   readonly copies?: Copies | undefined;
 }
 
@@ -132,6 +143,7 @@ export class Values {
   private readonly options: ValuesOptions;
   private loaded: Promise<LoadedValues> | null = null;
   private digested: string | null = null;
+  /** The name that `--name` gives to each entry. Empty without that option. */
   private givenNames: readonly (string | null)[] = [];
   private allRows: readonly FoundInput[] | null = null;
   private hasRemarked = false;
@@ -145,6 +157,7 @@ export class Values {
     this.options = options;
   }
 
+  /** Whether each combination of values is combined with each file of `--input`. */
   get multipliesFiles(): boolean {
     return this.spec.kind === 'combinations' && this.spec.multiplies === 'files';
   }
@@ -182,6 +195,10 @@ export class Values {
     return areRegular;
   }
 
+  /**
+   * Yields an input for each valid entry, and a rejection for each invalid line. Only the root
+   * master yields anything; the others just report their digest (see `list`).
+   */
   async *scan(share: ScanShare, catalog = catalogInMemory()): AsyncIterable<ScanEntry> {
     await this.list(share);
     if (share.rank !== 0) return;
@@ -250,6 +267,10 @@ export class Values {
     this.givenNames = [];
   }
 
+  /**
+   * Returns a fingerprint of the source files and options, without reading the files. Null if a
+   * source is standard input or a pipe, or cannot be examined.
+   */
   sources(): string | null {
     const files = this.originals;
     const copies = [...(this.options.copies?.values() ?? [])].map(({ sha256 }) => sha256);
@@ -287,8 +308,9 @@ export class Values {
   }
 
   /**
-   * Records the columns in the job and returns their canonical order, which determines each item's
-   * name and digest. Returns null for kinds of input whose columns are not recorded.
+   * Records the columns in the job, and returns how they compare with earlier ones. The result
+   * includes their canonical order, which determines each item's name and digest. Returns null for
+   * kinds of input whose columns are not recorded.
    */
   private async knownColumns(
     columns: readonly string[],

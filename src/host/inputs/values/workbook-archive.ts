@@ -27,6 +27,7 @@ export interface Visitor {
   readonly isDone?: () => boolean;
 }
 
+/** A reference from one part of the archive to another, as listed in a `.rels` file. */
 export interface Relation {
   readonly id: string;
   /**
@@ -34,6 +35,7 @@ export interface Relation {
    * OOXML.
    */
   readonly type: string;
+  /** The path in the archive of the part that is referred to. */
   readonly part: string;
 }
 
@@ -68,7 +70,9 @@ type Libraries = Pick<typeof import('fflate'), 'unzipSync'> & typeof import('sax
 export class Archive {
   private readonly bytes: Buffer;
   private readonly libraries: Libraries;
+  /** The unpacked size of each part in bytes, by its normalized name. */
   private readonly sizes = new Map<string, number>();
+  /** The parts already counted in `unpackedBytes`, so that reading one again does not add to it. */
   private readonly unpacked = new Set<string>();
   private unpackedBytes = 0;
 

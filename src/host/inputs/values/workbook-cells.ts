@@ -13,11 +13,19 @@ import {
 /** A sentinel for a formula that has no stored result. No real cell can contain this text. */
 export const NO_RESULT = randomUUID();
 
+/** A cell as the worksheet's XML stores it, in a `<c>` element. */
 export interface StoredCell {
+  /**
+   * The `t` attribute: 'n' for a number, 's' for an index into the shared strings, 'str' for a
+   * formula's text result, 'inlineStr' for inline text, 'b' for a boolean or 'd' for an ISO date.
+   */
   readonly type: string;
+  /** The index of the cell's style, which determines its number format. */
   readonly style: number;
   hasFormula: boolean;
+  /** The content of the `<v>` element, to be interpreted according to `type`. */
   value?: string;
+  /** The text of the `<is>` element, for a string that is stored in the cell itself. */
   inline?: string;
 }
 
@@ -100,6 +108,7 @@ interface Shared {
   /** The archive paths of the shared strings and the styles, if the workbook has them. */
   readonly strings: string | undefined;
   readonly styles: string | undefined;
+  /** True if the workbook counts dates from 1904 rather than from 1900. */
   readonly isFrom1904: boolean;
 }
 

@@ -26,6 +26,7 @@ interface SheetRow extends RawRow {
 }
 
 interface Layout {
+  /** The line numbers of the hidden rows. */
   readonly hidden: ReadonlySet<number>;
   /** The ranges of merged cells, such as B2:C3. */
   readonly merged: readonly string[];
@@ -43,8 +44,8 @@ const positionOf = (address: string): CellPosition => {
 const shown = ({ line, column }: CellPosition): string => `column ${column + 1} of line ${line}`;
 
 /**
- * Calls `found` for each non-empty cell. A row or cell without an address is placed directly after
- * the previous one.
+ * Returns an XML visitor that calls `found` for each non-empty cell, and collects the sheet's
+ * `Layout` as it goes. A row or cell without an address is placed directly after the previous one.
  */
 const cellVisitor = (
   textOf: CellReader,
@@ -101,7 +102,7 @@ const cellVisitor = (
   };
 };
 
-/** Whether the sheet has any value. Parsing stops at the first one. */
+/** Whether the sheet at the archive path `part` has any value. Parsing stops at the first one. */
 export const hasValue = (archive: Archive, part: string, textOf: CellReader): boolean => {
   let isFound = false;
   const visitor = cellVisitor(textOf, (_, text) => (isFound ||= !isEmpty(text)));

@@ -70,6 +70,9 @@ const meaningOfSection = (section: string): NumberFormatKind => {
   return /[ye]|mmm/.test(codes) || !/[hs]/.test(codes) ? 'date' : 'time';
 };
 
+/**
+ * Classifies a custom format code, such as `yyyy-mm-dd`. Semicolons divide a code into sections.
+ */
 export const meaningOfCode = (code: string): NumberFormatKind =>
   code
     .toLowerCase()
@@ -100,6 +103,10 @@ const durationText = (ms: number): string => {
   return `${ms < 0 ? '-' : ''}${hours}${rest}`;
 };
 
+/**
+ * Formats a serial number as a date, a time of day or a duration. `isFrom1904` means that the
+ * workbook counts days from 1904 rather than from 1900.
+ */
 const daysText = (days: number, meaning: NumberFormatKind, isFrom1904: boolean): string => {
   const ms = Math.sign(days) * wholeMs(Math.abs(days) * DAY_MS);
   const day = Math.floor(ms / DAY_MS);
@@ -113,7 +120,8 @@ const daysText = (days: number, meaning: NumberFormatKind, isFrom1904: boolean):
 
 /**
  * Formats a numeric cell. Fractions are rounded to 15 digits, because a file stores 1.1 as
- * 1.1000000000000001. Integers keep all their digits.
+ * 1.1000000000000001. Integers keep all their digits. `isFrom1904` means that the workbook counts
+ * dates from 1904 rather than from 1900.
  */
 export const numberText = (
   stored: string,

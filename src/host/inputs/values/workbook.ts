@@ -19,6 +19,7 @@ interface Sheet {
   readonly name: string;
   /** The kind of sheet, such as 'worksheet' or 'chartsheet'. */
   readonly type: string;
+  /** The path of the sheet's XML file in the archive. */
   readonly part: string;
 }
 
@@ -38,6 +39,7 @@ const beginsWith = (bytes: Buffer, mark: Buffer): boolean =>
 export const isWorkbook = (head: Buffer): boolean =>
   beginsWith(head, ZIP) || beginsWith(head, COMPOUND_FILE);
 
+/** Returns the archive path of the XML file that lists the sheets. */
 const mainPartOf = (archive: Archive): string => {
   if (archive.has('xl/workbook.xml')) return 'xl/workbook.xml';
   if (archive.has('content.xml')) refuseUsage(`.ods files cannot be read: ${SAVE_AGAIN}`);
@@ -80,6 +82,7 @@ const namedSheet = (sheets: readonly Sheet[], wanted: string): Sheet =>
   sheets.find((_, at) => String(at + 1) === wanted) ??
   refuseUsage(`no sheet is called ${quoteCell(wanted)}; its sheets are ${namesOf(sheets)}`);
 
+/** Returns the sheet to read when `--sheet` is not given. Throws E_USAGE if several have values. */
 const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => {
   const tables = sheets.filter(({ type }) => type === 'worksheet');
   if (tables.length <= 1) return tables[0] ?? sheets[0];
@@ -92,6 +95,7 @@ const onlySheet = ({ archive, sheets, textOf }: Workbook): Sheet | undefined => 
 interface Choice {
   /** The sheet's name or number. It is optional if only one sheet has values. */
   readonly sheet: string | undefined;
+  /** Rows above this line are omitted. */
   readonly firstLine: number;
   /** True if the caller drops hidden rows, in which case their formulas need no stored result. */
   readonly skipsHiddenRows: boolean;

@@ -61,6 +61,10 @@ export class CapturePipe {
   private readonly socket: Socket;
   /** Set while reading is paused. */
   private pause: Promise<void> | null = null;
+  /**
+   * Counts down the reads that are not followed by a gap. Negative while reads are being spaced
+   * out, and Infinity once gaps are turned off for this command.
+   */
   private unspacedReadsLeft = UNSPACED_READS;
   /** Set during the gap between two spaced reads. */
   private gap: NodeJS.Timeout | null = null;
@@ -132,6 +136,10 @@ export class CapturePipe {
     return this.pause !== null;
   }
 
+  /**
+   * Stops listening, and delivers what is left in the pipe. Returns 'held' if some process still
+   * has it open for writing.
+   */
   finish(): 'clean' | 'held' {
     this.stopListening();
     return this.drain() ? 'clean' : 'held';
@@ -153,7 +161,7 @@ export class CapturePipe {
     this.writer = null;
   }
 
-  /** Returns false to pause the socket. */
+  /** Delivers a chunk. Returns false if reading must pause, for a gap or for backpressure. */
   private receive(chunk: Buffer): boolean {
     if (chunk.length >= this.longReadBytes) this.unspacedReadsLeft = Infinity;
     const pause = this.onData(chunk);
@@ -192,7 +200,8 @@ export class CapturePipe {
   }
 
   /**
-   * Returns null if the pipe is empty but still has a writer, and an empty buffer at end-of-file.
+   * Reads one chunk without blocking. Returns null if the pipe is empty but still has a writer, and
+   * an empty buffer at end-of-file.
    */
   private read(): Buffer | null {
     try {
@@ -204,6 +213,9 @@ export class CapturePipe {
     }
   }
 
+  /**
+   * Delivers what is in the pipe, ignoring backpressure. Returns whether it reached end-of-file.
+   */
   private drain(): boolean {
     for (let total = 0; total <= PIPE_BYTES_MAX;) {
       const chunk = this.read();
@@ -229,8 +241,8 @@ export const createCapturePipes = (count: number): CapturePipe[] => {
 };
 
 /**
- * Any local directory will do, because the names are removed at once and a pipe stores nothing on
- * disk.
+ * Creates a temporary directory for the FIFOs. Any local parent will do, because their names are
+ * removed at once and a pipe stores nothing on disk.
  */
 const createPrivateDirectory = (): string => {
   let cause: unknown;

@@ -74,8 +74,9 @@ const whyAlwaysTooLong = (source: CommandSource): string | null => {
 };
 
 /**
- * Throws E_COMMAND with a one-line reason if the command cannot run. If `path` is null, the program
- * is not looked for, because `--setup` may still provide it.
+ * Throws E_COMMAND with a one-line reason if the command cannot run. `path` is the search path for
+ * its program, by default the PATH of this process. If it is null, the program is not looked for,
+ * because `--setup` may still provide it.
  */
 export const checkCommand = (source: CommandSource, path?: string | null): void => {
   const { command, placeholder } = source;
@@ -110,7 +111,8 @@ export const checkCommand = (source: CommandSource, path?: string | null): void 
 };
 
 /**
- * An upper bound: each string has a NUL and a pointer, and a UTF-16 unit takes at most three bytes.
+ * Returns an upper bound on the space that execve needs for these strings. Each has a NUL and a
+ * pointer, and a UTF-16 unit takes at most three bytes.
  */
 const bytesAtMost = (texts: readonly string[]): number =>
   texts.reduce((bytes, text) => bytes + 3 * text.length + 9, 0);
@@ -118,7 +120,8 @@ const bytesAtMost = (texts: readonly string[]): number =>
 /**
  * Returns a function that checks an expanded command against the execve limits, and returns the
  * problem or null. `mark` is an ID that flockstep adds to each command's environment in order to
- * find its descendants, so it counts towards the limits too.
+ * find its descendants, so it counts towards the limits too. `common` is the environment that all
+ * commands inherit.
  */
 export const startChecker = (
   mark: string,

@@ -6,7 +6,10 @@
  */
 import { mayHavePendingWrites } from '../../process/pending-writes.ts';
 
-/** A process that has not stopped this long after STOP is waiting in a system call. */
+/**
+ * The interval at which the group is sent SIGSTOP again. The first repeat also checks for pending
+ * writes, because a process that has not stopped by then must be waiting in a system call.
+ */
 const STOP_MS = 500;
 /**
  * The deadline for checking for pending writes. A later check is unreliable, because the file
@@ -16,7 +19,7 @@ const CHECK_MS_MAX = 3_000;
 
 interface FencedCommand {
   readonly signalGroup: (signal: NodeJS.Signals) => void;
-  /** Null while the command is starting. */
+  /** Returns the pids of the command's processes, or null while it is starting. */
   readonly processes: () => readonly number[] | null;
 }
 
@@ -53,6 +56,7 @@ export class Fence {
     this.command.signalGroup('SIGTSTP');
   }
 
+  /** Checks once per fence. The result is discarded if the check ends after the deadline. */
   private checkPendingWrites(): void {
     if (performance.now() > this.checkUntilMs) return;
     const isPending = this.command.processes()?.some(mayHavePendingWrites) ?? true;

@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { textOrEmpty } from '../../process/small-file.ts';
 
+/** Matches a USR1 in the shepherd's trace file, and captures the announced delay in seconds. */
 const TRACED = /kill\(-\d+, USR1\)(?: -> notification for delayed \((\d+) s\))?/g;
 
 /**

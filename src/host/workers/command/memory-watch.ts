@@ -90,6 +90,7 @@ export interface MemoryWatchOptions {
   readonly onAbove: (pids: readonly number[], bytes: number) => void;
   /** Called after each sample with the memory use of the largest set. */
   readonly onSample?: (bytes: number) => void;
+  /** Lowers the longest pause between two samples, which is otherwise `PAUSE_MS.most`. */
   readonly pauseMsMax?: number;
   /**
    * A fixed sampling interval instead of the adaptive one, for callers that can tolerate late

@@ -13,8 +13,10 @@ import { SCRIPT_EXTENSION } from './programs.ts';
 import { onFailure } from '../../../base/errors/expected-failures.ts';
 
 /**
- * Lists the files next to the scripts in `programs`. Omits the programs themselves, the paths in
- * `named`, and any files to which this process's stdout or stderr is redirected.
+ * Lists the files next to the scripts in `programs`, which maps each word of the command that names
+ * a program to its file. Omits the programs themselves, the paths in `named`, and any files to
+ * which this process's stdout or stderr is redirected. Hidden files and backups are omitted too. In
+ * a very large directory, only files with a script's extension are listed.
  */
 export const listFilesBesideScripts = async (
   programs: ReadonlyMap<string, string>,

@@ -2,7 +2,7 @@
 import { STREAM_BYTES_MAX_DEFAULT } from '../../../base/records/limits.ts';
 
 export interface CommandOptions {
-  /** The time between TERM and KILL. */
+  /** The time that a command has to exit after SIGTERM, before it gets SIGKILL. */
   readonly killGraceMs: number;
   /** How long the leftover processes of a command may hold its output after it exits. */
   readonly leftoverWaitMs: number;

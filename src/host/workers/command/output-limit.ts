@@ -37,7 +37,7 @@ export class TailBuffer {
   }
 }
 
-/** Drops leading UTF-8 continuation bytes. */
+/** Drops leading UTF-8 continuation bytes, so that the result starts with a whole character. */
 const fromCharacter = (bytes: Buffer): Buffer => {
   let start = 0;
   while (start < 3 && ((bytes[start] ?? 0) & 0b1100_0000) === 0b1000_0000) start++;
@@ -48,6 +48,7 @@ export class OutputLimit {
   private readonly tailBytes: number;
   private room: number;
   private excessBytes = 0;
+  /** The last of the bytes that did not fit into the head. `excessBytes` counts all of them. */
   private excess: TailBuffer | null = null;
 
   constructor(bytesMax: number) {

@@ -38,6 +38,7 @@ const joined = (chunks: readonly Buffer[]): Buffer =>
 class StreamState {
   bytes = 0;
   hash: Hash | null = null;
+  /** The start of the stream, which the result stores inline: up to `STDOUT_KEPT_BYTES`. */
   kept: Buffer[] = [];
   keptBytes = 0;
   /** The end of the stream, kept once the result cannot hold all of it. */
@@ -64,9 +65,11 @@ class StreamState {
 export interface OutputOptions {
   readonly commands: CommandOptions;
   readonly item: string;
+  /** The token of the attempt's lease. Like `item` and `worker`, it labels each log record. */
   readonly token: number;
   readonly worker: number;
   readonly log: (record: OutputRecord) => void;
+  /** Where to write streams that exceed the inline size. Without it, the excess is not stored. */
   readonly spool?: OutputSpool | undefined;
   readonly onSpoolFailure: (stream: StreamName, error: Error) => void;
 }
@@ -80,8 +83,10 @@ type OutputEnd = Required<Pick<CommandResult, 'stdoutBase64' | 'stderrBase64'>> 
 export class CommandOutput {
   private readonly options: OutputOptions;
   private readonly streams: Record<StreamName, StreamState>;
+  /** Consecutive output of one stream that has not been logged yet. */
   private pending: { stream: StreamName; at: number; chunks: Buffer[]; bytes: number } | null =
     null;
+  /** The first spool file error that was transient or due to a lack of space. */
   private spoolErrno: string | null = null;
 
   constructor(options: OutputOptions) {
@@ -90,8 +95,9 @@ export class CommandOutput {
   }
 
   /**
-   * Adds a chunk. If writes to the spool file are lagging, returns a promise that the caller should
-   * await; otherwise null.
+   * Adds a chunk. `at` is its timestamp for the log, relative to the start of the command. If
+   * writes to the spool file are lagging, returns a promise that the caller should await; otherwise
+   * null.
    */
   push(stream: StreamName, chunk: Buffer, at: number): Promise<void> | null {
     const state = this.streams[stream];
@@ -115,6 +121,7 @@ export class CommandOutput {
     return Math.min(STDOUT_KEPT_BYTES, (spool?.bytesMax ?? commands.outputBytesMax) - 1);
   }
 
+  /** Stores a chunk for the result: inline while there is room, and then in the spool file. */
   private keep(stream: StreamName, chunk: Buffer): Promise<void> | null {
     if (chunk.length === 0) return null;
     const state = this.streams[stream];
@@ -163,7 +170,10 @@ export class CommandOutput {
     return this.streams[stream].logLimit.isCut;
   }
 
-  /** Resolves when the spool files are written. */
+  /**
+   * Ends both streams, and resolves to the output fields of the result once the spool files are
+   * written. `at` is the timestamp for the remaining log records.
+   */
   async end(at: number): Promise<OutputEnd> {
     for (const stream of ['stdout', 'stderr'] as const) {
       const { logLimit, resultLimit } = this.streams[stream];

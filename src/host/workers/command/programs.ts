@@ -53,7 +53,14 @@ export const readMagicBytes = async (path: string): Promise<string> => {
   return head.toString('latin1');
 };
 
-/** Returns the file of the program that `word` names, or null. */
+/**
+ * Returns the file of the program that `word` names, or null. `path` is the value of PATH. The
+ * flags describe the word's place in the command:
+ *
+ * - `isRun`: it is executed, rather than passed as an argument.
+ * - `isScript`: it follows an interpreter, such as `python`.
+ * - `isElsewhere`: as a path, it would be relative to the item's `--workdir`.
+ */
 const programAt = async (
   word: string,
   path: string | undefined,
@@ -69,6 +76,7 @@ const programAt = async (
   return magic.startsWith('#!') || magic === ELF_MAGIC ? word : null;
 };
 
+/** Maps each word that names a program in `environment` to its file, or to '' if it is missing. */
 const filesIn = async (
   command: readonly string[],
   environment: Environment,

@@ -58,6 +58,7 @@ const usageOf = (pairs: readonly string[]): AttemptUsage | undefined => {
 export class PythonStarter implements Starter {
   /** The shared environment most recently sent to the helper. */
   private common: Readonly<Record<string, string>>;
+  /** The ID in the environment of all commands, by which `killMarked` finds their processes. */
   private readonly mark: string;
   private readonly fallback = new ThreadStarter();
   private child: Child | null = null;
@@ -67,6 +68,7 @@ export class PythonStarter implements Starter {
    * resulting command exit is reported.
    */
   onSignal: (signal: string) => void = () => {};
+  /** The number given to the latest command. The helper's messages refer to commands by number. */
   private count = 0;
   private readonly commands = new Map<number, Command>();
   /** Caches the lookups in PATH. */
@@ -151,6 +153,10 @@ export class PythonStarter implements Starter {
     return file;
   }
 
+  /**
+   * Handles a line from the helper; starter.py documents the format. A command that the helper
+   * failed to start is passed to the fallback starter.
+   */
   private receive(line: string): void {
     const words = line.split(' ');
     const kind = words[0];
@@ -174,6 +180,7 @@ export class PythonStarter implements Starter {
     this.fallback.start(command.request, command.events);
   }
 
+  /** Kills the running commands and reports them as ended, after the helper has exited. */
   private abandonCommands(): void {
     this.isReady = false;
     const lost = [...this.commands.values()];

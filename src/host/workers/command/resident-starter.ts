@@ -37,6 +37,7 @@ interface Resident {
   readonly pid: number;
   /** The process's arguments, working directory and variables (except PER_COMMAND), as JSON. */
   readonly setting: string;
+  /** The shared environment with which the process was started. A change requires a new process. */
   readonly common: StartRequest['common'];
 }
 
@@ -45,9 +46,14 @@ interface Command {
   readonly events: StartEvents;
   /** The timer that will call `events.started`, or null once it has been called. */
   unreported: NodeJS.Timeout | null;
+  /** True if the command's stdout so far ends in the middle of a line. */
   isInLine: boolean;
 }
 
+/**
+ * Drains the pipe, and then adds a line to its output. `text` is a function because the line may
+ * depend on what was drained.
+ */
 const append = (pipe: CapturePipe, text: () => string): void => {
   pipe.finish();
   void pipe.onData(Buffer.from(`${text()}\n`));

@@ -8,12 +8,16 @@ export interface RunTimer {
 export class RunClock {
   private pausedAtMs: number | null = null;
   private pausedMs = 0;
+  /**
+   * The pending timers, each with its Node timeout, which is inactive while the clock is paused.
+   */
   private readonly timers = new Map<RunTimer, NodeJS.Timeout | undefined>();
 
   get isPaused(): boolean {
     return this.pausedAtMs !== null;
   }
 
+  /** The current time in milliseconds, not counting pauses. */
   now(): number {
     return (this.pausedAtMs ?? performance.now()) - this.pausedMs;
   }

@@ -118,6 +118,7 @@ export interface CommandOutcome {
   readonly signal: string | null;
   readonly timedOut: boolean;
   readonly exceededMemory: boolean;
+  /** True if flockstep terminated the command because it was told to stop it. */
   readonly isStopped: boolean;
   /** A signal that a launcher or user sent to the processes of the job while the command ran. */
   readonly interruptedBy: string | null;
@@ -153,6 +154,7 @@ export class CommandRun {
   private readonly descendants: Descendants;
   private readonly options: RunOptions;
   private state: RunState = STARTING_RUN;
+  /** How the leader ended, or null until it has. */
   private leader: { exitStatus: number | null; signal: string | null } | null = null;
   private startError: string | null = null;
   private durationMs = 0;
@@ -222,6 +224,10 @@ export class CommandRun {
     });
   }
 
+  /**
+   * Postpones the start of a fenced command. The clock is paused, so the timer fires only once the
+   * fence is lifted.
+   */
   private startAfterFence(): void {
     if (this.state.termination === null) this.clock.after(0, () => this.start());
     else this.failToStart('stopped during a file server outage');
@@ -235,6 +241,7 @@ export class CommandRun {
     return this.state.phase === 'ended';
   }
 
+  /** Restarts the timeout from zero, or cancels it if `isTimed` is false. */
   private setTimed(isTimed: boolean): void {
     const { timeoutMs, checkForOutage } = this.options;
     const { killGraceMs } = this.options.commands;
@@ -244,10 +251,18 @@ export class CommandRun {
     this.timeLimit = new TimeLimit({ clock: this.clock, timeoutMs, checkForOutage, onExceeded });
   }
 
+  /**
+   * Tells the time limit that the master has written a heartbeat, and whether a file server outage
+   * preceded it.
+   */
   noteHeartbeat(wasOutage: boolean): void {
     this.timeLimit?.noteHeartbeat(wasOutage);
   }
 
+  /**
+   * Handles the start of the leader. It is called again with a new pid if a persistent worker
+   * process (resident-starter.ts) had to be replaced before it could run the command.
+   */
   private started(pid: number): void {
     const { memoryBytes, reserved, onStart } = this.options;
     const isTakenOver = this.pid !== null;
@@ -388,6 +403,7 @@ export class CommandRun {
     return this.pid === null ? 0 : (processState(this.pid)?.ignoredSignals ?? 0) & WARNING_BITS;
   }
 
+  /** Sends a terminating signal to the group and to the descendants that have left it. */
   private interrupt(signal: NodeJS.Signals): void {
     if (this.pid === null) return;
     // The command may already have exited without the exit being reported yet.
@@ -413,6 +429,7 @@ export class CommandRun {
     this.signal('SIGKILL');
   }
 
+  /** Signals the process group, and notes if it is empty. Signal 0 only makes that check. */
   private signal(signal: NodeJS.Signals | 0): void {
     if (this.pid !== null && !this.isGroupEmpty) this.isGroupEmpty = !signalGroup(this.pid, signal);
   }
@@ -428,6 +445,7 @@ export class CommandRun {
     this.awaitLeftovers({ outputMs: 0, detachedMs: 0 });
   }
 
+  /** `mayBeLeft` is false if the leader's process group is known to be empty. */
   private leaderEnded(exitStatus: number | null, signal: string | null, mayBeLeft: boolean): void {
     this.leader = { exitStatus, signal };
     this.durationMs = this.clock.now() - this.startedAt;
@@ -444,6 +462,10 @@ export class CommandRun {
     this.step({ kind: 'leader-ended' });
   }
 
+  /**
+   * Polls until the leftovers have exited or their time is up. `waited` is the time spent so far
+   * while they held an output stream open (`outputMs`) and while they held none (`detachedMs`).
+   */
   private awaitLeftovers(
     waited: { outputMs: number; detachedMs: number },
     nextPauseMs = doublingPauses(POLL_MS, POLL_MS_MAX),
@@ -487,6 +509,10 @@ export class CommandRun {
     this.awaitGroup();
   }
 
+  /**
+   * Ends the run. If the command is being terminated, first waits a bounded time for its processes
+   * to exit.
+   */
   private awaitGroup(nextPauseMs = doublingPauses(POLL_MS, POLL_MS_MAX)): void {
     const { termination } = this.state;
     const mayWait =
