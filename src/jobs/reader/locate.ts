@@ -20,7 +20,7 @@ import { layout } from '../../base/records/layout.ts';
 import { outputLayout } from '../../base/records/output-layout.ts';
 import { purgeError, detectPurgeOnce } from '../store/purge.ts';
 
-/** The last component of each path is never a symbolic link. */
+/** A job's two directories. The last component of each path is never a symbolic link. */
 export interface JobDirs {
   /** Coordination directory. */
   readonly dir: string;
@@ -32,6 +32,7 @@ export interface JobDirs {
   readonly original?: string;
 }
 
+/** The directories given with --dir and --output, or with their environment variables. */
 export interface NamedDirs {
   readonly dir?: string | undefined;
   readonly output?: string | undefined;
@@ -82,8 +83,9 @@ const isSame = (one: string | null, other: string | null): boolean =>
   one !== null && other !== null && realPathOf(one) === realPathOf(other);
 
 /**
- * Reads a link file. Its path is relative to the real directory, so resolve symbolic links first,
- * or `..` would lead elsewhere.
+ * Returns the directory that the link file in `path` points to, or null if there is none. `side`
+ * says which kind of directory `path` is. The stored path is relative to the real directory, so
+ * symbolic links are resolved first; otherwise `..` would lead elsewhere.
  */
 const linkedAt = (path: string, side: 'output' | 'coordination'): string | null =>
   linkedFrom(realPathOf(path), side);
@@ -110,6 +112,10 @@ const locateFromOutput = (output: string, dir: string): JobDirs => {
   return isSame(coordinationOf(original), dir) ? { ...dirs, original } : dirs;
 };
 
+/**
+ * Finds the job whose output or coordination directory is `typed`, a path as the user typed it.
+ * Null if there is none.
+ */
 const locateAt = (typed: string): JobDirs | null => {
   // Do this first, to invalidate any negative cache entries for the directory and the links in it.
   if (freshStatus(resolve(typed)) === null) return null;

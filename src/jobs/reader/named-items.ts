@@ -54,6 +54,8 @@ class Search {
     for (const shard of this.#states) this.#addAll(shard, maybeNamed(shard.items, queries), test);
     const rows = [...this.rows.values()];
     const names = new Set(rows.flatMap(({ name }) => name ?? []));
+    // If names are unique, the ledger identifies done items by a digest of the name. A shard that
+    // has none of these digests can then be skipped without reading its completion records.
     const areIdentities = !hasFiles && !rows.some(mayShareName);
     for (const shard of names.size === 0 ? [] : this.#states)
       if (!areIdentities || shard.items.mayHaveDone(Array.from(names, nameDigest)))
@@ -61,6 +63,7 @@ class Search {
     return names;
   }
 
+  /** Adds every item that matches one of the queries in any way (item-query.ts). */
   async addMatching(queries: readonly string[]): Promise<void> {
     const test: Test = (item, known) => queries.some((query) => matchesQuery(query, item, known));
     const texts = queries.map(mentionOf);
@@ -122,6 +125,7 @@ class Search {
     const status = hasResult(state) ? 'done' : state.phase === 'failed' ? 'failed' : 'waiting';
     const row = buildResultRow(item, { status, path: null, state, ending, selection });
     const watchedNs = state.watchedNs ?? ending?.result.watchedNs ?? null;
+    // Break ties between rows by shard, and then in the order in which they were found.
     const rank = shard * 2 ** 32 + this.rows.size;
     this.rows.set(item, row);
     this.builder.add({ row, rank, selection: state.selection ?? 0, watchedNs });

@@ -65,6 +65,7 @@ export interface JobPorts<D extends SharedDirectory = RealDirectory> extends Led
   readonly isStopped: (member: Member) => boolean;
   /** How far this host's clock is ahead of the one that sets file times; null if unknown. */
   readonly clockLeadMs: () => number | null;
+  /** Tracks file server outages, so that they do not count towards timeouts. */
   readonly outages?: OutagePort;
 }
 
@@ -134,11 +135,14 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
   readonly directory: D;
   readonly ports: JobPorts<D>;
   readonly view: View;
+  /** The ports as passed to the constructor, before the masters' lock type was applied. */
   readonly #given: JobPorts<D>;
   readonly #onStep: OnStep | undefined;
+  /** The cached listing of the job's state directory. */
   #names: readonly string[] | undefined;
   #members: Promise<ViewLiveness> | undefined;
   #ledger: Promise<JobLedger> | undefined;
+  /** The shard states supplied through `adoptLedger`. */
   #adopted: readonly ShardState[] | undefined;
 
   constructor(ports: JobPorts<D>, view: View, onStep?: OnStep) {
@@ -188,6 +192,7 @@ export class JobReader<D extends SharedDirectory = RealDirectory> {
     return this.#has('iterations') ? readNewestRecords(this.directory, this.view.epoch) : [];
   }
 
+  /** Whether `flockstep add` has stored any items for this job. */
   hasAdditions(): boolean {
     return this.#has('additions');
   }

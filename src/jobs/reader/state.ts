@@ -48,6 +48,10 @@ export interface JobProgress {
 
 export interface JobState extends JobProgress {
   readonly view: View;
+  /**
+   * 'running' while a master is alive. Otherwise 'done' if no work remains, 'failed' if an error
+   * aborted the run, and 'resumable' if it stopped with work left.
+   */
   readonly phase: 'running' | 'done' | 'failed' | 'resumable';
   /** The index is the rank. */
   readonly masters: readonly ObservedMaster[];
@@ -57,7 +61,7 @@ export interface JobState extends JobProgress {
   readonly iteration?: Iteration;
   /** No member of the group is alive, and their programs had not finished. */
   readonly isInterrupted?: boolean;
-  /** Newest first; none once the job is done. */
+  /** The masters that were dropped or rejected, newest first. Empty once the job is done. */
   readonly absent: readonly AbsentHost[];
   /**
    * The job may have more items than are counted, because not all inputs have been listed or a
@@ -170,6 +174,10 @@ const withFailedRanks = (job: JobReader, state: JobState): JobState => {
   };
 };
 
+/**
+ * Adds the last record of `iterate`. A job whose computation has not finished is resumable, even if
+ * it has no unfinished items.
+ */
 const withIteration = (job: JobReader, state: JobState): JobState => {
   const iteration = state.phase === 'running' ? undefined : job.iterations()[0];
   if (iteration === undefined) return state;
@@ -208,7 +216,8 @@ const readProgress = async (job: JobReader, isDiagnosis: boolean): Promise<JobSt
     return stateFromOverview(overview, liveness, { view, proof, abort, absent: absent() });
   const { paused, lastOnItems } = await job.requests();
   // The root master's totals may be stale, because `flockstep add` can change the ledger while no
-  // master is running.
+  // master is running. `lastOnItems` is the number of the last request that changes items, and
+  // `applied` that of the last one that was applied.
   const mayHaveChanged = job.hasAdditions() || lastOnItems > (root?.steering?.applied ?? 0);
   const totals = isDiagnosis || mayHaveChanged ? null : finalTotals(root);
   const ledger = totals === null && job.hasLedger() ? await job.ledger() : null;

@@ -6,6 +6,10 @@ import type { JobState, ObservedMaster } from './state.ts';
 
 const seconds = (ms: number): number => Math.round(Math.max(0, ms)) / 1000;
 
+/**
+ * `ageMs` is the age of the master's `activity`, and is added to the time that its slowest command
+ * has run.
+ */
 const masterOf = (master: ObservedMaster, ageMs: number): Status['masters'][number] => {
   const { rank, host, pid, incarnation, lifecycle, alive, held, silentMs, activity } = master;
   const identity = { rank, host: printable(host), pid, incarnation, lifecycle, alive, held };

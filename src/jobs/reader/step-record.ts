@@ -23,7 +23,9 @@ import { isCoordination } from './locate.ts';
 export type StepRecord = Omit<PipelineStep, 'schema' | 'digest'>;
 export type StepEnd = NonNullable<StepRecord['end']>;
 export type Problem = StepEnd['problems'][number];
+/** A reference to an upstream job given with `--from`. */
 export type Link = StepRecord['from'][number];
+/** A reference to an upstream job given with `--with`. */
 export type SharedLink = NonNullable<StepRecord['with']>[number];
 
 const lastNumberIn = (directory: RealDirectory, recordsPath: string): number =>
@@ -40,9 +42,9 @@ export const readStepIn = async (
 };
 
 /**
- * Stores a step record. A record with `end` takes the next free number. A record without `end` is
- * stored as number 1, or dropped if that number is taken, so that a master that starts late cannot
- * supersede a record that has `end`.
+ * Stores a step record under the next free number. With `isFirst`, it is instead stored as number
+ * 1, or dropped if that number is taken. That is the default for a record without `end`, so that a
+ * master that starts late cannot supersede a record that has `end`.
  */
 export const storeStep = async (
   directory: RealDirectory,
@@ -77,6 +79,7 @@ export const storeFirstStep = async (
   return readRecord({ directory, clock: new RealClock() }, `${recordsPath}/1.json`, PIPELINE_STEP);
 };
 
+/** A quick check: false if no pipeline step has ever used this coordination directory. */
 export const mayBeStep = ({ root }: RealDirectory): boolean =>
   listNamesSync(root)?.includes(capabilityMark('pipelines')) === true;
 

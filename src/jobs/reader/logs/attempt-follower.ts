@@ -15,8 +15,7 @@ import { LogTail } from './log-tail.ts';
 
 /**
  * How long logged output may take to reach the file server. Masters of older releases keep the log
- * open, so their output may stay in the page cache until Linux writes it back, which takes up to 35
- * s.
+ * open, so their output may stay in the page cache for up to 35 s, until Linux writes it back.
  */
 const WRITE_BACK_MS = 45_000;
 /**
@@ -25,6 +24,10 @@ const WRITE_BACK_MS = 45_000;
  */
 const WRITE_MS = 3_000;
 
+/**
+ * `isContinued` marks an execution header that is repeated because more of its output has arrived
+ * after the follower moved on.
+ */
 export type FollowedEntry = LogEntry & { readonly isContinued?: true };
 
 export interface ItemObservation {
@@ -38,11 +41,13 @@ export interface ItemObservation {
 
 interface Attempt {
   readonly token: number;
+  /** The name of the log file of the attempt's master. */
   readonly file: string;
   /** The ledger has a result for this attempt, so the log should have one too. */
   hasRun: boolean;
   /** Its master was already gone when following started, so its log is complete. */
   isPast: boolean;
+  /** The attempt's start record, once found, and a reader that continues from there. */
   started?: { readonly record: Extract<LogRecord, { kind: 'start' }>; readonly tail: LogTail };
   /** When the ledger first showed that the attempt was over. */
   overAtMs?: number;
@@ -51,6 +56,7 @@ interface Attempt {
    * 'overdue' means that it has given up waiting and moved on to later attempts.
    */
   stage: 'open' | 'overdue' | 'ended';
+  /** Set once the attempt's header has been yielded. */
   isShown?: true;
 }
 
@@ -160,6 +166,10 @@ export class AttemptFollower {
         };
   }
 
+  /**
+   * Whether to stop waiting for the attempt's end record. Also starts the timeout, the first time
+   * that the attempt is seen to be over.
+   */
   private isOverdue(
     attempt: Attempt,
     { nowMs, state, alive, isStopped }: ItemObservation,
@@ -172,11 +182,14 @@ export class AttemptFollower {
     const { hasRun, started, file } = attempt;
     const isAlive = alive.has(incarnationOf(file));
     if (attempt.isPast && !isAlive) return true;
+    // Wait longer if an end record is likely to arrive: the ledger has a result, or a live master
+    // has logged the start.
     const isExpected = this.files.includes(file) && (hasRun || (isAlive && started !== undefined));
     const timeoutMs = isExpected ? (isAlive ? WRITE_BACK_MS : VISIBILITY_TIMEOUT_MS) : WRITE_MS;
     return nowMs - attempt.overAtMs >= timeoutMs;
   }
 
+  /** Yields the attempt's new entries. `awaitsPages` is passed to `LogTail.read`. */
   private *entriesOf(attempt: Attempt, awaitsPages: boolean): Iterable<FollowedEntry> {
     for (const { record } of attempt.started?.tail.read(awaitsPages) ?? []) {
       if (record.token !== attempt.token) continue;
@@ -190,6 +203,10 @@ export class AttemptFollower {
     }
   }
 
+  /**
+   * Makes `attempt` the one being shown, and yields its header. Null abandons the current attempt,
+   * which is reported as unfinished.
+   */
   private *turnTo(attempt: Attempt | null): Iterable<FollowedEntry> {
     if (attempt === this.current) return;
     if (attempt === null) yield { kind: 'unfinished' };

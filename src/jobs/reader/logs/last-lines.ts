@@ -29,6 +29,7 @@ import { isStreamIntact } from '../../store/damage.ts';
 import { readRetainedLines, type RetainedLine } from '../../store/freed.ts';
 import { attemptKey } from '../../store/short-keys.ts';
 
+/** Enough to hold the tail of a truncated stream, and the marker that precedes that tail. */
 const TAIL_BYTES = TAIL_BYTES_MAX + MARKER_BYTES_MAX;
 
 /** The maximum length of a last line that is parsed for JSON fields. */
@@ -54,8 +55,10 @@ const readFileEnd = (path: string, bytesMax: number): End | null => {
   }
 };
 
+/** Reads the last `bytesMax` bytes of the stored file with this digest. */
 type ReadEnd = (sha256: string, bytesMax: number) => End;
 
+/** `isWhole` is false if the command's output was truncated before it was stored. */
 const lastLineIn = ({ bytes, isAll }: End, isWhole: boolean): string => {
   if (!isWhole) return lastLineOfCut(bytes);
   return isAll ? lastLine(Buffer.from(bytes).toString('utf8')) : lastLineOfTail(bytes);
@@ -67,6 +70,7 @@ const wholeLineOf = ({ bytes, isAll }: End): string | null => {
   return isAll || /[\r\n]/.test(text) ? lastLine(text, Infinity) : null;
 };
 
+/** Like `wholeLineOf`, for the stored bytes of a truncated stream. */
 const wholeLineOfCut = (kept: Uint8Array): string | null =>
   wholeLineOf({ bytes: tailOf(kept) ?? new Uint8Array(), isAll: false });
 
@@ -78,6 +82,7 @@ const wholeLastLine = (readEnd: ReadEnd, { stdout }: Result): string | null => {
     return truncated ? wholeLineOfCut(bytes) : wholeLineOf({ bytes, isAll: true });
   }
   const end = readEnd(file.sha256, TAIL_BYTES);
+  // If the file's digest differs from the stream's, the file holds a truncated copy.
   if (file.sha256 !== sha256) return wholeLineOfCut(end.bytes);
   return wholeLineOf(end) ?? wholeLineOf(readEnd(file.sha256, OBJECT_BYTES_MAX));
 };
@@ -94,6 +99,9 @@ export class LastLines {
   private readonly readsFields: boolean;
   /** The stream file that was most recently verified as intact, to avoid checking it again. */
   private checked: ContentName | undefined;
+  /**
+   * The last lines that `gc` preserved when it freed their files, by attempt. Loaded on first use.
+   */
   private kept: Map<string, RetainedLine> | undefined;
 
   private readonly readEnd: ReadEnd = (sha256, bytesMax) => {
@@ -102,12 +110,20 @@ export class LastLines {
     return end ?? { bytes: new Uint8Array(), isAll: true };
   };
 
+  /**
+   * `root` is the output directory. Without `readsFiles`, `of` uses only the record and opens no
+   * file. Without `readsFields`, `fieldsOf` returns no fields.
+   */
   constructor(root: string, readsFiles = true, readsFields = false) {
     this.root = root;
     this.readsFiles = readsFiles;
     this.readsFields = readsFields;
   }
 
+  /**
+   * The last line as displayed: of standard error if the attempt failed and wrote any, and
+   * otherwise of standard output.
+   */
   of(result: Result): string {
     const { file, sha256 } = summaryStreamOf(result);
     if (!this.readsFiles || file === undefined) return lastLineOfResult(result);
@@ -144,6 +160,7 @@ export class LastLines {
     return [this.of(result), uncut !== null && fieldsOf(uncut).length > 0 ? uncut : null];
   }
 
+  /** The complete last line of standard output; null if it is not available. */
   private uncutOf(result: Result): string | null {
     const { file } = result.stdout;
     const isGone = file !== undefined && !this.isWhole(result, file);

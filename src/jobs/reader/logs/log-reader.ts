@@ -81,6 +81,7 @@ interface Line {
 
 interface Execution {
   readonly file: string;
+  /** The offset of its start record in the file. */
   readonly offset: number;
   readonly start: StartRecord;
   /** The parts of the file that may hold its records. */
@@ -184,6 +185,7 @@ const CACHED_INDEX_BYTES_MAX = 32 * 1024 * 1024;
 export class IndexedLogs {
   private readonly logs: string;
   private readonly cachedLines = new Map<string, readonly Line[]>();
+  /** The total size of the index lines read so far, which limits `cachedLines`. */
   private readBytes = 0;
   /** The parsed indexes for the most recently requested item. */
   private last: { item: string; indexes: ReadonlyMap<string, ParsedIndex> } | null = null;
@@ -250,6 +252,7 @@ export class IndexedLogs {
     return started;
   }
 
+  /** Whether the execution left background processes running, which were then killed. */
   hadLeftovers({ item, token }: Pick<StartRecord, 'item' | 'token'>): boolean {
     return [...this.indexesOf(item).values()].some(
       ({ items }) => items.get(item)?.leftoversKilled.includes(token) === true,
@@ -283,6 +286,7 @@ export class IndexedLogs {
   }
 }
 
+/** Returns the ID of the master that wrote a log, given the name of the log file. */
 export const incarnationOf = (file: string): string => file.slice(0, -'.ndjson'.length);
 
 const byItemAndToken = (found: Execution[]): Execution[] =>
@@ -306,6 +310,7 @@ export const entryOf = (record: Exclude<LogRecord, StartRecord>): LogEntry => {
   return { kind: 'output', stream: record.stream, at: record.at, bytes };
 };
 
+/** Returns the parts of `ranges` at or after `offset`. */
 export const rangesFrom = (ranges: readonly ByteRange[], offset: number): ByteRange[] =>
   ranges
     .filter(({ to }) => to > offset)

@@ -28,9 +28,11 @@ interface LoggedJob {
   readonly output: string | null;
 }
 
+/** Reads one attempt's stdout or stderr sequentially, from wherever its file currently is. */
 class LongStream {
   private readonly job: LoggedJob;
   private last: Reference;
+  /** The offset of the next byte to read. */
   private position: number;
   /** The file that the last bytes came from. */
   private path: string | null = null;

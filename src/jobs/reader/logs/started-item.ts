@@ -20,6 +20,7 @@ export interface StartedItem {
   readonly incarnations: readonly string[];
 }
 
+/** Whether the item is in the job's latest selection. */
 const isCurrent = async (
   directory: RealDirectory,
   epoch: string,

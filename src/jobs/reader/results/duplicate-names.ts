@@ -67,6 +67,7 @@ interface NamedFile extends Pick<
   readonly selection: number;
   /** False for watched files and for files produced by commands, which are never superseded. */
   readonly isVersion: boolean;
+  /** When a watched file last changed, by the clock of its file system; 0 for any other file. */
   readonly watchedNs: bigint;
 }
 
@@ -109,6 +110,11 @@ const supersededAmong = (versions: readonly NamedFile[], roots: Sources['roots']
   return superseded;
 };
 
+/**
+ * Returns the items that `RowMarks.rewritten` describes. The newest version of a name is the one
+ * that was changed or published last. `republished` holds the last publication of each name that a
+ * program has published again.
+ */
 const rewrittenAmong = (files: readonly NamedFile[], republished: Publications): string[] => {
   const latest = new Map<string, bigint>();
   for (const { file, current, watchedNs } of files)
@@ -159,6 +165,7 @@ const sharedNamesAmong = (files: readonly NamedFile[]): string[] => {
   return [...shared];
 };
 
+/** Computes the marks in two passes: call `note` for every row, and then `marks`. */
 export class DuplicateNames {
   /** The waiting items on which a command may have started. */
   readonly begun = new Set<string>();

@@ -72,6 +72,7 @@ const hasMembers = (value: Tagged): value is TaggedObject =>
   !Array.isArray(value) &&
   Object.keys(value).length > 0;
 
+/** Adds the flattened fields of `object` to `found`, with `prefix` before each name. */
 const collect = (object: TaggedObject, prefix: string, found: Map<string, ResultField>): void => {
   for (const [key, value] of entriesOf(object)) {
     const path = `${prefix}${key}`;

@@ -25,6 +25,7 @@ const globExpression = (glob: string): RegExp | null => {
   }
 };
 
+/** Pairs of an item's key and its searchable fields. */
 type Candidates<T> = readonly (readonly [string, T])[];
 
 /** Empty if nothing matches. Throws E_USAGE if a plain name matches several inputs. */

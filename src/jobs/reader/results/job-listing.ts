@@ -42,6 +42,7 @@ import { batchesOf } from '../../../base/records/collections.ts';
 import { pacer } from '../../../base/async/pacer.ts';
 import { prefetchTransactions, trimCache } from '../../../runner/ledger/shard/prefetch.ts';
 
+/** Picks items from one shard's item table. */
 type Choice = (items: ItemTable) => Iterable<readonly [string, ItemState]>;
 
 /**
@@ -118,6 +119,7 @@ const fileNamesOf = (rows: Iterable<ItemResult>): Set<string> => {
 };
 
 interface ReadingOptions extends ListOptions {
+  /** The column values that a step has updated since their items ran (corrected-values.ts). */
   readonly corrected: CorrectedValues;
 }
 
@@ -134,6 +136,7 @@ class Reading {
    * item was read.
    */
   readonly digests: ShardDigests[] = [];
+  /** Whether any result is committed but may not have been published yet. */
   isCommitting = false;
   hasRetained = false;
   #total: number | undefined;
@@ -146,6 +149,10 @@ class Reading {
     this.rows = new ResultRows(options);
   }
 
+  /**
+   * Reads every shard, and adds its finished items and retained results. If `mentioning` is given,
+   * done items that contain none of those strings may be skipped.
+   */
   async addEnded(mentioning: readonly string[] | undefined): Promise<this> {
     const { onTransaction: applied } = this.#options;
     const options = { mentioning, applied, replays: applied !== undefined };
@@ -282,6 +289,7 @@ class Reading {
 const readFailed = async (job: JobReader, options: ReadingOptions): Promise<Reading> => {
   const failed = await new Reading(job, options).addEnded([]);
   if (!failed.builder.mayShareName) return failed;
+  // Release the shard states before the ledger is read a second time.
   failed.states = [];
   const names = [...fileNamesOf(failed.builder.rows())];
   return new Reading(job, options).addEnded(names.length > MENTIONS_MAX ? undefined : names);

@@ -31,8 +31,11 @@ export const statusesOf = ({
 }): readonly ItemRowStatus[] => (unfinished === true ? EVERY_STATUS : ENDED);
 
 export interface ListingParts {
+  /** The rows, in sorted batches that are merged on reading (sorted-rows.ts). */
   readonly runs: readonly SortedRun[];
+  /** Which rows are superseded or share a name (duplicate-names.ts). */
   readonly marks: RowMarks;
+  /** Whether each row gets `fields`, the values of the JSON object on its command's last line. */
   readonly hasFields: boolean;
   /**
    * Representative rows that determine a table's columns (samples.ts). If absent, they are computed
@@ -52,9 +55,11 @@ export interface ListingParts {
   readonly revise?: (row: ItemResult) => ItemResult;
   /** Present if the rows were read without a ledger. */
   readonly unrecorded?: {
+    /** The results whose output is no longer intact, by item. */
     readonly lost: ReadonlyMap<string, Loss>;
     /** Why results are missing from the rows, if that is known. */
     readonly gap: string | null;
+    /** Whether the rows' `current` flags are reliable, because `gc --retire` left a summary. */
     readonly knowsCurrent: boolean;
   };
 }
@@ -98,6 +103,7 @@ export class ResultListing {
   }
 }
 
+/** Collects rows in any order, and turns them into a listing. */
 export class ListingBuilder {
   count = 0;
   /**
@@ -134,6 +140,12 @@ export class ListingBuilder {
     for (const { row } of mergeRuns(this.#sorter.runs())) yield row;
   }
 
+  /**
+   * Marks the superseded rows, and returns the listing. `roots` are the job's input directories,
+   * and `republished` holds the item names that a program has published again. With
+   * `listsRetained`, a changed input keeps showing its old result until the command starts on the
+   * new version.
+   */
   finish(
     hasFields: boolean,
     roots: Sources['roots'] = [],

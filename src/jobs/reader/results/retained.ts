@@ -36,6 +36,10 @@ export type RetainedState = (typeof RETAINED_STATES)[number];
 export const retainedStateOf = (row: ItemResult): RetainedState | undefined =>
   RETAINED_STATES.find(({ stateReason }) => stateReason === row.stateReason);
 
+/**
+ * Yields each of the shard's retained results as a done item, with its completion record if the
+ * ledger still has one.
+ */
 export function* readRetainedItems(
   directory: SharedDirectory,
   shard: ShardState,

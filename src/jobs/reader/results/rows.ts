@@ -22,6 +22,10 @@ interface ItemFacts {
   readonly status: ItemResult['status'];
   readonly path: string | null;
   readonly state?: ItemState;
+  /**
+   * The ledger's summary of the last attempt. `last` is its last line of output or its error
+   * message.
+   */
   readonly ending?: Pick<CompletionRecord, 'result' | 'reason' | 'last'> | undefined;
   /** Host of the master that holds the lease. */
   readonly host?: string | undefined;
@@ -106,6 +110,10 @@ const isEmpty = (record: Result | null): boolean =>
   record.stdout.bytes + record.files.length === 0 &&
   (record.finding ?? record.directories) === undefined;
 
+/**
+ * Whether the item has output whose last line the ledger does not supply. For a failed item, the
+ * ledger stores the error message instead.
+ */
 const lacksLastLine = ({ status, ending }: EndedItem): boolean => {
   if (ending === undefined) return false;
   const { stdout, stderr } = ending.result;
@@ -174,6 +182,10 @@ export class ResultRows {
     );
   }
 
+  /**
+   * With `isThorough`, a record that is not in its published place is also looked for in the
+   * attempt's staging directory and in `history/`.
+   */
   #rowOf(ended: EndedItem, isThorough: boolean): ItemResult {
     let record: ReturnType<ResultRecords['ofEnded']> | undefined;
     const source: Source = {

@@ -10,6 +10,10 @@ import { compareKeyedRows, type Keyed } from './sorted-rows.ts';
 
 export const NOT_ASCII = /[\u0080-\uffff]/;
 
+/**
+ * Returns labels for the traits of a row. They are only compared, never shown. "wide" marks
+ * non-ASCII text, and the prefixes "{" and "." keep parameters and fields of the same name apart.
+ */
 const traitsOf = (row: ItemResult): string[] => {
   const traits = [hasUnreadFields(row) ? 'unread fields' : 'row'];
   const noteText = (column: string, text: string): void =>

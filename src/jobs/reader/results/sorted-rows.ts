@@ -24,6 +24,7 @@ export interface RowEntry {
    * the newest version of an input. Null if the row's `superseded` flag must not be recomputed.
    */
   readonly selection: number | null;
+  /** When a watched file last changed, by the clock of its file system; null for other inputs. */
   readonly watchedNs: string | null;
 }
 
@@ -44,6 +45,7 @@ const BLOCK_CHARACTERS = 16 * 1024;
 const ROW_KEYS = Object.keys(
   buildResultRow('', { status: 'waiting', path: null }),
 ) as readonly (keyof ItemResult)[];
+/** The properties that are encoded as differences from the template. */
 const PLAIN_KEYS = ROW_KEYS.filter((key) => key !== 'content' && key !== 'parameters');
 /**
  * Identifies the encoding of rows, so that rows cached on disk (stored-listing.ts) are ignored if
@@ -107,7 +109,9 @@ const decode = (encoded: Encoded, template: Template): RowEntry => {
   return { row: row as unknown as ItemResult, rank, selection, watchedNs };
 };
 
+/** A value with the sort key of its row: by `place`, then `name`, then `rank`. */
 export interface Keyed<T> {
+  /** The item's position among the inputs, {#}; Infinity if it has none. */
   readonly place: number;
   readonly name: string;
   readonly rank: number;
@@ -125,6 +129,7 @@ export const keyed = <T>({ row, rank }: RowEntry, value: T): Keyed<T> => ({
 export const compareKeyedRows = <T>(a: Keyed<T>, b: Keyed<T>): number =>
   a.place === b.place ? compareNames(a.name, b.name) || a.rank - b.rank : a.place - b.place;
 
+/** Packs encoded rows into blocks, each a compressed JSON array. */
 const blocksOf = (sorted: readonly Keyed<string>[]): Uint8Array[] => {
   const blocks: Uint8Array[] = [];
   let text = '';

@@ -52,13 +52,16 @@ interface Contents extends Pick<ListingParts, 'marks'> {
   readonly samples: ReturnType<ResultListing['samples']>;
   readonly runs: readonly {
     readonly template: SortedRun['template'];
+    /** The size of each of the run's blocks, in bytes. */
     readonly sizes: readonly number[];
   }[];
 }
 
 /** Describes either the contents of a cached listing or a reader's requirements. */
 export interface CachedListingScope extends Pick<StoredListing, 'fields' | 'unfinished'> {
+  /** The job's input directories, which affect which rows are superseded. */
   readonly roots: Sources['roots'];
+  /** The result of `outlineOf` for the output directory. */
   readonly outline: string;
   readonly output: string;
 }
@@ -96,6 +99,7 @@ const namesDigest = (output: string): string => {
   return digest.digest('hex');
 };
 
+/** A digest of everything that the rows were derived from. The cache is stale once it changes. */
 const basisOf = (
   { roots, outline, output }: CachedListingScope,
   { items }: LedgerDigests,
@@ -121,6 +125,7 @@ const isInLog = ({ directory, view }: JobReader, shards: StoredListing['shards']
     return bytes !== null && sealedDigest(bytes) === last;
   });
 
+/** Whether the segment of each position in `shards` still exists and has no later transaction. */
 const isLatest = (job: JobReader, shards: StoredListing['shards']): boolean =>
   shards.every(({ segment, number }, shard) => {
     const names = job.directory.listFresh(layout.segment(job.view.epoch, shard, segment));

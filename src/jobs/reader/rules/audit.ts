@@ -23,7 +23,10 @@ import { isRetirement, validateView } from '../../../coordinator/members/rules/v
 import type { InspectionFinding } from '../../../base/records/inspection.ts';
 import { layout } from '../../../base/records/layout.ts';
 
-/** Checks the views up to `latest`, starting after the last `gc --retire`. */
+/**
+ * Checks the views up to number `latest`, starting after the last `gc --retire`. Returns the
+ * readable ones by number, the epochs of the retired jobs, and the violations.
+ */
 export const auditViews = (
   latest: number,
   /** Returns the view, the reason why it is invalid, or null if it is absent. */
@@ -110,6 +113,7 @@ export interface ShardFiles {
    * segment is empty or missing.
    */
   readonly highest: (segment: string) => number;
+  /** Returns the transaction, the reason why it is invalid, or null if it is absent. */
   readonly read: (path: string) => Transaction | string | null;
 }
 
@@ -198,7 +202,11 @@ export class ShardAudit {
   }
 }
 
-/** How a published result contradicts the ledger's state of its item; null if it does not. */
+/**
+ * Returns how a published result contradicts the ledger, or null if it does not. `known` holds the
+ * item under which the result was found, that item's state in the ledger, and the digest of the
+ * record.
+ */
 export const validateResult = (
   result: Result,
   known: { readonly item: string; readonly state: ItemState | undefined; readonly sha256: string },

@@ -20,8 +20,11 @@ export interface ObservedMember {
   readonly host: string;
   readonly pid: number;
   readonly isAlive: boolean;
+  /** The lifecycle state in its master's register; null if unknown. */
   readonly lifecycle: string | null;
+  /** The time since its last heartbeat; null if unknown. */
   readonly silentMs: number | null;
+  /** What its program last published about its waits and locks; null if nothing can be read. */
   readonly state: MemberState | null;
 }
 
@@ -140,9 +143,13 @@ const stuckAmong = (members: readonly GroupMemberStatus[]): Map<number, GroupMem
   const mayEnd = (member: GroupMemberStatus, wait: GroupWaitStatus): boolean => {
     const partners = partnersOf(member, wait, members);
     const isFree = (rank: number): boolean => !stuck.has(rank);
+    // A collective, `recover` or lock needs every awaited member to act. For other waits, any one
+    // partner is enough.
     if (isRound(wait) || wait.type === 'lock') return partners.every(isFree);
     return partners.some(isFree) || (wait.type === 'claim' && partners.length === 0);
   };
+  // Start with all waiting members, and remove those whose wait may end until none is left to
+  // remove.
   for (let before = 0; before !== stuck.size;) {
     before = stuck.size;
     for (const member of stuck.values())

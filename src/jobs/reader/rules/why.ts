@@ -16,7 +16,15 @@ import { slowClientsOf, type MeasuredDelays, type SlowClients } from './slow-cli
 import { hasMasterExited } from '../../../coordinator/members/rules/register.ts';
 import type { JobOutage } from './outages.ts';
 
-/** State of a master's process; `unknown` if it runs on another host or may not be inspected. */
+/**
+ * The state of a master's process:
+ *
+ * - 'absent': it has exited.
+ * - 'stopped': a signal or debugger has stopped it.
+ * - 'in-call': it is blocked in a system call.
+ * - 'there': it is running or idle.
+ * - 'unknown': it runs on another host, or may not be inspected.
+ */
 export type MasterProcessState = 'absent' | 'stopped' | 'in-call' | 'there' | 'unknown';
 
 export interface MasterFacts {
@@ -42,6 +50,7 @@ export interface MasterFacts {
   readonly isFailing: boolean;
   /** How its last command failed. */
   readonly lastFailure: string | null;
+  /** The error that the master itself has reported, if any. */
   readonly failure: { readonly code: string; readonly text: string } | null;
 }
 
@@ -57,12 +66,14 @@ export interface AbsentHost {
 
 type PastOutage = JobOutage & { readonly agoMs: number };
 
+/** One entry of a master's notes. */
 export interface NoteFacts {
   readonly rank: number;
   readonly host: string;
   readonly kind: string;
   readonly text: string;
   readonly agoMs: number;
+  /** The error code, or '' if the note is not about an error. */
   readonly code: string;
 }
 
@@ -72,12 +83,14 @@ export interface RunningItem {
   readonly word: string;
   readonly rank: number;
   readonly host: string;
+  /** How long its command has been running. */
   readonly runsMs: number;
 }
 
 /** An item that has failed and waits for another attempt. */
 export interface DelayedItem {
   readonly name: string;
+  /** The argument to pass to `flockstep logs` to show this item. */
   readonly word: string;
   readonly reason: string;
   readonly delayMs: number;
@@ -135,6 +148,7 @@ export interface JobDiagnosis {
   readonly items: LedgerCounts | null;
   /** A master is still listing inputs. */
   readonly isImporting: boolean;
+  /** The run uses --watch, so it waits for new files instead of ending. */
   readonly isWatching: boolean;
   readonly isPaused?: boolean;
   /**
@@ -167,12 +181,20 @@ export interface WhyFacts {
   /** Median time of several small reads in the coordination directory. */
   readonly readMs: number;
   readonly spaces: readonly FreeSpace[];
-  /** Live masters that are waiting to join a view. */
+  /**
+   * Live masters that are waiting to join a view. `size` is the number of masters that each
+   * expects.
+   */
   readonly arrived: readonly { readonly host: string; readonly size: number }[];
   readonly job: JobDiagnosis | null;
+  /** `gc --retire` has removed the job, and left only its results. */
   readonly isRetired?: boolean;
 }
 
+/**
+ * One explanation of the job's state. In all variants, `said` is the error message that a master
+ * recorded, or '', and `left` is the number of unfinished items.
+ */
 export type WhyCause =
   /** A group is held up if a member is silent or its program is suspended. */
   | { readonly kind: 'deadlock' | 'held-up-group' | 'working-group'; readonly group: GroupStatus }
@@ -205,7 +227,9 @@ export type WhyCause =
       /** Present if a failed lock proof ended the run. */
       readonly failedProof?: FailedProof | undefined;
     }
+  /** Only `arrived` of the `size` expected masters have started. */
   | { readonly kind: 'masters-missing'; readonly arrived: number; readonly size: number }
+  /** All new masters have started, and are waiting to confirm that the previous run is over. */
   | { readonly kind: 'earlier-run'; readonly arrived: number }
   | {
       readonly kind: 'dead-master' | 'silent-master' | 'sleeping-master' | 'hanging-master';
@@ -217,13 +241,21 @@ export type WhyCause =
   | {
       readonly kind: 'slow-proof';
       readonly proof: ProofTiming | null;
+      /**
+       * How long the masters have been waiting for a proof in progress; null if unknown, or if
+       * `proof` describes a finished one.
+       */
       readonly forMs: number | null;
     }
   | ({ readonly kind: 'slow-client'; readonly masters: readonly MasterFacts[] } & SlowClients)
+  /**
+   * All of this master's commands fail. `isOnly` means that some other live master is not affected.
+   */
   | { readonly kind: 'failing-host'; readonly master: MasterFacts; readonly isOnly: boolean }
   | {
       readonly kind: 'long-item';
       readonly item: RunningItem;
+      /** The number of other leased items. */
       readonly others: number;
       readonly usualMs: number | null;
     }
@@ -456,6 +488,7 @@ const goesWell = ({ items, recent, running }: JobDiagnosis): WhyCause => {
   };
 };
 
+/** Describes what a running job is doing when nothing is holding it up. */
 const untroubled = (job: JobDiagnosis): WhyCause => {
   const { items, isImporting, isWatching } = job;
   if (items === null) return { kind: 'waits-for-inputs', items: 0 };

@@ -24,6 +24,7 @@ const PROGRESS_MS = 250;
 
 interface Content {
   readonly bytes: number;
+  /** An item that refers to the file, and its name for the file, for use in messages. */
   readonly owner: string;
   readonly items: string[];
 }

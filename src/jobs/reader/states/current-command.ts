@@ -23,8 +23,10 @@ import { readSources } from '../../../runner/ledger/selection/source-catalog.ts'
 import { editedLists } from './edited-lists.ts';
 import { sha256OfFile } from '../../../host/fs/content.ts';
 
+/** Resolves a path in the job's command to a path on this host. */
 export type PathOf = (name: string) => string;
 
+/** Returns `program` with its current digest, or unchanged if that cannot be determined. */
 const programNow = async (program: Program, path: string, shell: Environment): Promise<Program> => {
   const { name } = program;
   const ofFunction = functionDigest(name, shell);

@@ -40,7 +40,11 @@ import { visitCurrent, findReusable, type StoredItem } from './current-items.ts'
  */
 const FILES_REMEMBERED = 1024;
 
-/** Null if the job has no input files, or if its output directory cannot be found. */
+/**
+ * Locates the job's input directories on this host, so that a file's origin (its input directory's
+ * name and the path within it) can be mapped to a path. Null if the job has no input files, or if
+ * its output directory cannot be found.
+ */
 const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins | null> => {
   const { roots } = await readSources(ports, view.epoch);
   const { output } = locateJob(directory.root);
@@ -53,13 +57,14 @@ const originsOf = async ({ ports, view, directory }: JobReader): Promise<Origins
   return origins;
 };
 
-/** Undefined unless the item has an input file. */
+/** The origin of the item's input file; undefined if it has none. */
 const fileOf = ({ origin, parameters }: InputFacts): string | undefined =>
   valuesOf(parameters).length === 0 ? origin : inputFileOf(parameters)?.origin;
 
 const contentOf = ({ item, input }: Pick<StoredItem, 'item' | 'input'>): string =>
   input.content ?? item;
 
+/** Whether the stamp recorded for the item equals `now`. A done item keeps only a digest of it. */
 const hasStamp = ({ item, state, shard: { items } }: StoredItem, now: SizeAndTime): boolean =>
   state.phase === 'done'
     ? isMarkedWith(items.done.mark(items.done.find(item)), now)
@@ -97,6 +102,8 @@ export class EditedInputs {
     const { isNamed } = identityRuleOf(
       await readRecord(job.ports, layout.job(job.view.epoch), JOB),
     );
+    // With `isNamed`, files with equal content are separate items, so a version includes the
+    // origin.
     const versionOf = (origin: string, content: string): string =>
       isNamed ? `${content} ${origin}` : content;
     const here = `${workingDirectoryOfJob(job) ?? process.cwd()}/`;

@@ -138,6 +138,9 @@ export const editedRows = async (job: JobReader, lists: EditedLists): Promise<Ed
   let hasOtherEdits = added.length > 0;
   for (const { item, input, successor, returnsTo } of mismatches) {
     if (valuesOf(input.parameters).length === 0) continue;
+    // No new row could be matched to this item. Its row may still have been edited rather than
+    // deleted, if some rows could not be read or were skipped, or if a new row could be the edited
+    // one.
     const mayBeEdited =
       rows?.hasOtherRows !== false ||
       (added.length > 0 && (rows.isCombined || input.origin === undefined));

@@ -57,6 +57,8 @@ export const matchInputs = async (
   await visitCurrent(job, match, () => true);
   const reusable = await findReusable(job, unmatched, keyOf);
   for (const [key, item] of reusable) keys.set(item, key);
+  // Pair an item whose input is gone with a new input that has the same identity or, failing that,
+  // the same first cell. The pair must be unique on both sides.
   const indexes = [inputIdentity, firstCellOf].map((labelOf) => ({
     labelOf,
     inputs: groupBy([...unmatched], ([, input]) => labelOf(input)),

@@ -58,7 +58,10 @@ const checkStateFile = async (
   return found.sha256 === file.sha256 ? null : 'is damaged';
 };
 
-/** Without `isRead`, only the sizes of the files are checked. */
+/**
+ * Checks the records and state files. With `isRead`, the files are hashed; otherwise only their
+ * sizes are checked.
+ */
 export const auditIterations = async (
   directory: RealDirectory,
   epoch: string,

@@ -52,6 +52,7 @@ export interface ComparedJob {
   readonly isComplete: boolean;
 }
 
+/** Builds the options for finding the job's lost results. */
 const lossSearchOf = (
   job: JobReader,
   output: string | null,
@@ -89,6 +90,7 @@ export const readLosses = async (job: JobReader, output: string | null): Promise
 export interface FactOptions {
   /** Used only if the job has not recorded its own working directory. */
   readonly workingDirectory?: string;
+  /** Whether to add the records that are read to the output directory's content index. */
   readonly extendsIndex?: boolean;
   /**
    * The maximum number of bytes to read from input files whose metadata has changed. With 0, no

@@ -54,7 +54,12 @@ const COMPARISONS_REMEMBERED = 4096;
 const ALWAYS_READ_BYTES = 64 * 1024;
 /** The outcomes and files of this many calls are read together. */
 export const CALLS_AT_ONCE = 256;
+/**
+ * The fields of a call's outcome that list what it read: files, directories that it listed,
+ * symbolic links, and directories that were passed to it or declared.
+ */
 const INPUTS = ['files', 'listed', 'links', 'directories'] as const;
+/** The fields that list what it wrote: files, and directories that it wrote into. */
 const OUTPUTS = ['written', 'filled'] as const;
 
 type Kind = (typeof INPUTS)[number] | (typeof OUTPUTS)[number];
@@ -79,7 +84,8 @@ export interface EditedOutput {
   readonly path: string;
   readonly bytes: number;
   /**
-   * The identities of the calls that wrote the file. A call keeps its identity when it is rerun.
+   * The identities of the calls that wrote the file. An identity is the part of the item key that
+   * stays the same when a call is rerun.
    */
   readonly writers: readonly string[];
 }
@@ -193,6 +199,10 @@ const isMade = ([, stamp]: UsedFile): boolean => stamp === 'absent';
 
 type EndedPhase = 'committing' | 'done' | 'failed';
 
+/**
+ * Yields the items that may be in phase `status` or, if `only` is given, just those items. The
+ * caller must check the phase.
+ */
 function* entriesOf(
   items: ShardState['items'],
   status: EndedPhase,
@@ -205,8 +215,12 @@ function* entriesOf(
   }
 }
 
+/**
+ * Compares the files that a job's calls recorded with the present ones, and caches the comparisons.
+ */
 export class PythonFiles {
   private readonly output: string;
+  /** The parent of the output directory. Recorded relative paths start from here. */
   private readonly project: string;
   private readonly states: () => readonly ShardState[];
   private readonly compared = new BoundedMap<Promise<Comparison>>(COMPARISONS_REMEMBERED);
@@ -320,6 +334,10 @@ export class PythonFiles {
     return edited;
   }
 
+  /**
+   * Yields the calls in phase `status` with their recorded files. `only` limits them to these
+   * items.
+   */
   *endedCalls(status: EndedPhase = 'done', only?: readonly string[]): Generator<DoneCall> {
     const records = new ResultRecords(this.output);
     for (const { epoch, items } of this.states())
@@ -365,6 +383,9 @@ export class PythonFiles {
     return (await this.compare(kind, recordedPath, file)) === 'changed' ? difference : null;
   }
 
+  /**
+   * Returns the present path of a recorded file, allowing for a project that was copied or moved.
+   */
   private pathNow([path, , relative]: UsedFile, { project }: OutcomeFields): string {
     if (relative) return join(this.project, relative);
     const isInProject = project !== undefined && path.startsWith(`${project}/`);
@@ -413,6 +434,7 @@ export class PythonFiles {
   }
 }
 
+/** Whether a Python executor has used this output directory. */
 export const hasCalls = (output: string): boolean => existsNow(join(output, PYTHON_DIRECTORY));
 
 /**

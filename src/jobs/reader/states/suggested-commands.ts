@@ -10,7 +10,9 @@ import { JobReader } from '../open.ts';
 import { readStoredLine } from '../stored-line.ts';
 import { hasCalls } from './python-files.ts';
 
-/** A longer command would not fit in an item's failure reason. */
+/**
+ * The limit for a command in `remakeText`. A longer one would not fit in an item's failure reason.
+ */
 const REMAKE_CHARACTERS_MAX = 300;
 const COMMAND_CHARACTERS_MAX = 2000;
 
@@ -36,6 +38,7 @@ export class SuggestedCommands {
   private readonly name: string | null;
   private readonly isOfCalls: boolean;
   private readonly explores: boolean;
+  /** The flockstep subcommand that started the job, such as `run` or `submit`. */
   private readonly command: string;
   /** The quoted arguments before `--`. `operands` holds the rest. */
   private readonly options: readonly string[];
@@ -96,6 +99,8 @@ export class SuggestedCommands {
   private buildShellCommand({ purpose, options }: Advice, charactersMax: number): string | null {
     const { directory } = this;
     if (directory === null) return null;
+    // Advice to keep existing results needs no batch job, so suggest `run`, without the options
+    // that only `submit` has.
     const command = purpose === 'keep' ? 'run' : this.command;
     const stored: string[] = [];
     for (let at = 0; at < this.options.length; at++) {
