@@ -66,7 +66,10 @@ const namesListed = (listing: string): string[] => {
   return names;
 };
 
-/** Whether Slurm binds devices to each task: by --gpus-per-task, or by --gpu-bind (srun(1)). */
+/**
+ * Whether Slurm binds devices to each task, through --gpus-per-task or --gpu-bind (srun(1)). A task
+ * that sees fewer devices than the job has on this node is taken to be bound.
+ */
 const isBoundToTask = (environment: Environment, visible: number): boolean =>
   environment['SLURM_GPUS_PER_TASK'] !== undefined ||
   /gpu/.test(environment['SLURM_TRES_PER_TASK'] ?? '') ||
@@ -107,7 +110,7 @@ const identifiersOf = (names: readonly string[], environment: Environment): stri
 };
 
 /**
- * Returns the device names when none of VARIABLES is set. Normally these are the devices that the
+ * Returns the device names when no variable lists them. Normally these are the devices that the
  * driver lists. Slurm's list of allocated devices is used instead if the driver lists none, or if
  * it lists more than were allocated, which means that other jobs' devices are visible too.
  */
@@ -121,14 +124,16 @@ const namesFromDriver = (environment: Environment, listing: string): string[] =>
 export interface DeviceFacts {
   /** The output of `nvidia-smi -L`, or ''. */
   readonly listing: () => string;
+  /** Whether the machine has AMD's GPU driver and not NVIDIA's. */
   readonly isAmd: boolean;
 }
 
-/** Returns null if there are no devices. */
+/** Returns the devices that a process with this environment may use, or null if there are none. */
 export const devicesIn = (environment: Environment, facts: DeviceFacts): Devices | null => {
   const set = VARIABLES.filter((name) => environment[name] !== undefined);
   const namesOf = (name: string): string[] => namesIn(environment[name] ?? '');
   const source = set.find((name) => namesOf(name).length > 0);
+  // If the variables are set but name no device, all devices have been hidden deliberately.
   if (set.length > 0 && source === undefined) return null;
   const names =
     source === undefined ? namesFromDriver(environment, facts.listing()) : namesOf(source);

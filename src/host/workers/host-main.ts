@@ -70,11 +70,14 @@ export interface HostConfiguration {
   readonly workers: number;
   /** The path of the log of command output, as seen from this machine. */
   readonly logPath: string;
-  /** Identifies the processes that this host starts, through their environment. */
+  /**
+   * A unique ID that is put in the environment of every process that this host starts, so that
+   * those processes can be found and killed.
+   */
   readonly mark: string;
   /**
-   * Variables to pass to commands that were removed from the host's own environment, or that
-   * contain non-UTF-8 bytes.
+   * Variables that commands must get but cannot inherit from the host, because they were removed
+   * from its environment or contain non-UTF-8 bytes.
    */
   readonly withheld?: Readonly<Record<string, string>>;
   readonly commands: CommandOptions;
@@ -132,6 +135,7 @@ class Worker {
   lease = '';
   run: CommandRun | null = null;
   output: CommandOutput | null = null;
+  /** Starts the commands that reuse one long-lived process (command/resident-starter.ts). */
   readonly resident = new ResidentStarter();
   /** The assignments that wait for the running command (`WorkerPool.queuesAssignments`). */
   readonly queue: WorkerAssign[] = [];
@@ -161,6 +165,7 @@ class Host {
   private isSuspended = false;
   private isMasterGone = false;
   private readonly permit: RunPermit;
+  /** Resolves to a description of the first file operation that hangs. */
   private readonly hung = deferred<string>();
 
   constructor(configuration: HostConfiguration, socket: Socket) {
@@ -223,7 +228,13 @@ class Host {
     if (!this.starter.isReady) this.noteSignal(signal);
   }
 
+  /**
+   * Tells each running command that the batch job was signalled. A warning signal, which announces
+   * the end or suspension of the batch job, affects a command differently depending on whether it
+   * has a handler.
+   */
   private noteSignal(signal: string): void {
+    // USR1 counts only if Grid Engine has sent it, and then possibly for a limited time.
     const lastsMs = signal === 'SIGUSR1' ? usr1LastsMs() : Infinity;
     if (lastsMs === null) return;
     const warning = WARNING_SIGNALS.find((name) => name === signal);
@@ -241,12 +252,18 @@ class Host {
 
   private applySuspension(): void {
     for (const { run } of this.workers) {
+      // Without a permit, another master may have taken over the item. `fence` suspends the command
+      // and ensures that it does not run again even to handle its termination.
       if (this.permit.hasExpired) run?.fence();
       else if (this.isSuspended) run?.suspend();
       else run?.resume();
     }
   }
 
+  /**
+   * Handles a line from the master, or null for a line that exceeded the size limit. An invalid
+   * message is "quarantined": reported to the master and otherwise ignored.
+   */
   receive(line: string | null): void {
     if (line === null)
       return this.notice(
@@ -275,6 +292,7 @@ class Host {
       case 'flockstep-worker-kill-v1':
         for (const worker of this.workers) {
           this.releaseQueue(worker);
+          // A request that names no lease applies to every running command.
           if ((message.lease ?? worker.lease) === worker.lease)
             worker.run?.terminate(message.graceMs);
         }
@@ -290,6 +308,7 @@ class Host {
     }
   }
 
+  /** Stops an idle worker. The acknowledgement echoes `token` (rules/shutdown.ts). */
   private stop(number: number, token: string): void {
     const worker = this.workers[number - 1];
     if (worker === undefined || worker.phase !== 'idle')
@@ -315,6 +334,8 @@ class Host {
     const worker = this.workers[message.worker - 1];
     const { item, token } = message;
     const lease = `${item} ${token}`;
+    // `isAhead` means that the master sent the assignment without waiting for the worker to be
+    // idle.
     if (message.isAhead === true && worker?.phase === 'running') {
       worker.queue.push(message);
       worker.queueTimer ??= setTimeout(() => this.releaseQueue(worker), QUEUE_WAIT_MS_MAX);
@@ -403,6 +424,7 @@ class Host {
     for (const message of worker.queue.splice(0)) this.release(message);
   }
 
+  /** Hands an assignment back to the master without running it. */
   private release({ worker, item, token }: WorkerAssign): void {
     const nothing = refusedResult({ worker, item, token }, 'not begun');
     this.outbox.send({ ...nothing, released: true, startError: null });

@@ -52,13 +52,14 @@ const ENVIRONMENT_LOST =
   'could not read the environment after --setup; commands will not inherit its variables';
 
 export interface ResourceOptions extends CommandSource {
+  /** Identifies the job, so that its masters on this machine can share `--setup` and `--delay`. */
   readonly job: string;
   /** A shell command that runs once on each machine. */
   readonly setup?: string;
   /**
-   * The GPUs to use. Normally each worker gets `perItem` devices of its own. If `pooled` is set,
-   * the master reserves that many devices for all workers together, and each command is given some
-   * of them.
+   * The GPUs to use, chosen from `all`. Normally each worker gets `perItem` devices of its own, or
+   * shares one if `perItem` is a fraction. If `pooled` is set, the master reserves that many
+   * devices for all workers together, and each command is given some of them.
    */
   readonly devices?: { readonly perItem: number; readonly pooled?: number; readonly all: Devices };
   /** The number of CPUs per command, unless the assignment overrides it. */
@@ -157,6 +158,7 @@ export class HostResources {
    * fraction of a device, to balance them across the devices.
    */
   private readonly sharers = new Map<string, number>();
+  /** Caches the result of `environmentOf` for each worker. */
   private readonly environments = new Map<number, Record<string, string>>();
   private readonly pinning: Pinning | null;
   /** The admitted workers that have been idle since the last poll. */
@@ -180,8 +182,9 @@ export class HostResources {
   }
 
   /**
-   * Reserves worker numbers and devices. If the registry cannot be opened and no option needs
-   * it, the numbers are unique within this master only.
+   * Reserves worker numbers and devices. If the registry cannot be opened and no option needs it,
+   * the numbers are unique within this master only. `hostPid` is the process that runs the
+   * commands. The reservation lasts until it exits, even if the master is killed.
    */
   open(hostPid: number | null): void {
     this.hostPid = hostPid;
@@ -319,7 +322,10 @@ export class HostResources {
     return false;
   }
 
-  /** Throws E_COMMAND if the program is missing even after the setup. */
+  /**
+   * Applies the environment changes of `--setup` to all later commands. Throws E_COMMAND if the
+   * command's program is missing even after the setup.
+   */
   private adopt(changes: EnvironmentChanges): void {
     this.common = withChanges(exactEnvironment(), changes);
     checkCommand(this.options, this.common['PATH'] ?? PATH_DEFAULT);
@@ -406,6 +412,10 @@ export class HostResources {
     };
   }
 
+  /**
+   * Returns the variables that give a command its share of the pooled devices. The assignment
+   * identifies them by their positions in the pool.
+   */
   private pooledDevices({ devices: positions = [] }: Assignment): Record<string, string> {
     const { devices } = this.options;
     if (devices?.pooled === undefined) return {};
@@ -447,6 +457,7 @@ export class HostResources {
     return environment;
   }
 
+  /** Frees the device share, CPUs and scratch directory of a command that has ended. */
   release(result: CommandResult): void {
     this.sharers.delete(leaseKey(result));
     this.pinning?.release(leaseKey(result));
@@ -470,6 +481,7 @@ export class HostResources {
     );
   }
 
+  /** Creates a `{scratch}` directory for one command. Returns null if the job does not use one. */
   scratch(): string | null {
     if (!this.usesScratch) return null;
     if (this.scratchRoot === null) {

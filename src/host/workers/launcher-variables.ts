@@ -79,6 +79,8 @@ const outsideStep = (environment: Environment): Environment => {
 };
 
 export const withoutLauncher = (inherited: Environment): Environment => {
+  // If flockstep was started by a rank of a `flockstep.mpi` program, first undo the changes that
+  // were made to that rank's environment.
   const given = outsideRank(inherited);
   const environment = given['SLURM_STEP_ID'] === undefined ? given : outsideStep(given);
   const isTask = Object.keys(environment).some((name) => RANKS.test(name));

@@ -58,6 +58,7 @@ export class LogWriter {
   private backlogBytes = 0;
   private hasDirectory = false;
   private writtenAtMs = Number.NEGATIVE_INFINITY;
+  /** True if a write stopped partway, so that the next one must begin with a newline. */
   private torn = false;
   private writing: Promise<void> | null = null;
   private readonly backlogShrank = new Condition();
@@ -132,7 +133,10 @@ export class LogWriter {
     this.writing = null;
   }
 
-  /** Call this directly after the lines were written. */
+  /**
+   * Adds lines to the index. Call this directly after writing them, because their offsets are
+   * computed backwards from the current end of the file.
+   */
   private appendToIndex(lines: readonly IndexedLine[]): void {
     const from = lines.reduce((offset, { bytes }) => offset - bytes, this.fileBytes);
     const record = buildLogIndex(from, lines);

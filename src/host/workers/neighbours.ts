@@ -34,7 +34,9 @@ export interface Setup {
    * that command.
    */
   readonly key: string;
+  /** `runs` means that the command is still running. */
   readonly state: 'runs' | 'done' | 'failed';
+  /** The setup's scratch directory, which commands get as FLOCKSTEP_HOST_SCRATCH. */
   readonly directory: string;
   /** Why the setup failed, or ''. */
   readonly said: string;
@@ -46,6 +48,7 @@ export interface Setup {
 }
 
 export interface HeldResources {
+  /** The worker numbers (FLOCKSTEP_WORKER) that the master uses. */
   readonly numbers: readonly number[];
   /**
    * The IDs of the devices held. If `deviceFraction` is set, each entry stands for that fraction of
@@ -53,6 +56,7 @@ export interface HeldResources {
    */
   readonly devices: readonly string[];
   readonly deviceFraction?: number;
+  /** The numbers of the CPUs reserved for `--pin`. */
   readonly processors: readonly number[];
   /** Asks the other masters to release their idle CPUs. */
   readonly lacksProcessors?: boolean;
@@ -132,6 +136,7 @@ export const withGuard = <T>(directory: string, part: () => T): T => {
   }
 };
 
+/** The registry file of a master that has exited, and the directories that it left behind. */
 interface Dead {
   readonly path: string;
   readonly descriptor: number;
@@ -146,6 +151,7 @@ export class Neighbours {
   /** The removal of dead masters' directories that is in progress. */
   private removal: Promise<void> = Promise.resolve();
 
+  /** `parents` overrides the directories in which the registry may be created. */
   constructor(parents?: readonly string[]) {
     this.directory = openRegistry(parents);
     this.path = join(this.directory, `${randomBytes(8).toString('hex')}.json`);
@@ -205,6 +211,10 @@ export class Neighbours {
     await removeDead({ path: this.path, descriptor: this.descriptor, directories: left });
   }
 
+  /**
+   * Returns the resources of the other live masters, and appends the dead masters to `dead`. The
+   * file of each dead master is left open and locked, so that no other master cleans up after it.
+   */
   private others(dead: Dead[]): HeldResources[] {
     const living: HeldResources[] = [];
     for (const name of readdirSync(this.directory)) {

@@ -53,6 +53,7 @@ export class Pinning {
   /** The pooled CPUs in use by running commands, by lease. */
   private readonly lent = new Map<string, readonly number[]>();
 
+  /** `perItem` is the number of CPUs for each worker when they are not pooled. */
   constructor(options: PinOptions, perItem: number) {
     this.options = options;
     this.perItem = perItem;
@@ -72,6 +73,7 @@ export class Pinning {
     return [...this.sets.values()].flat();
   }
 
+  /** Whether the worker has its CPUs, and may therefore run commands. */
   admits(worker: number): boolean {
     return this.sets.has(this.options.pooled === undefined ? worker : 1);
   }

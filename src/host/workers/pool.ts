@@ -94,6 +94,7 @@ export interface PoolOptions {
   readonly commands?: Partial<CommandOptions>;
   /** If omitted, commands get no worker number, devices, scratch directory or setup. */
   readonly resources?: ResourceOptions;
+  /** A host that was started early. If it is still running, it is used instead of a new one. */
   readonly spare?: SpareHost;
   /** If omitted, hung writes of logs or command output are not detected. */
   readonly guard?: HostGuard;
@@ -146,6 +147,7 @@ export class HostedWorkerPool implements WorkerPool {
   readonly size: number;
   readonly queuesAssignments = true;
   readonly startsOnDemand: boolean;
+  /** Spaces out the starts of commands. Set only with `--delay`. */
   readonly turns: HostTurns | undefined;
   /** Messages of the host that did not match their schema. */
   quarantinedMessages = 0;
@@ -165,6 +167,7 @@ export class HostedWorkerPool implements WorkerPool {
   private readonly unadmitted = new Set<number>();
   /** The assignments without a result, at index worker - 1. */
   private readonly assigned: Assignment[][];
+  /** Returns the reason why an assignment's command cannot be started, or null if it can. */
   private checkStart = startChecker(this.mark);
   /** The process group of each running command, by lease. */
   private readonly groups = new Map<string, number>();
@@ -183,6 +186,7 @@ export class HostedWorkerPool implements WorkerPool {
   private shutdownResult: Promise<ShutdownOutcome> | null = null;
   /** Deadlines for replies of the host, cleared when it is gone. */
   private readonly hostTimers: NodeJS.Timeout[] = [];
+  /** True once the host has exited or been killed. */
   private dead = false;
   /**
    * When the last run permit expires. Null if the master does not wait out file server outages, and
@@ -270,6 +274,7 @@ export class HostedWorkerPool implements WorkerPool {
     if (refusal !== null) return void setImmediate(() => this.refuse(worker, assignment, refusal));
     assigned.push(assignment);
     const message = assignMessage(worker, assignment);
+    // `isAhead` tells the host to queue the assignment if the worker is still busy.
     if (!this.idle.delete(worker)) message.isAhead = true;
     // If the worker is busy, the assignment is not urgent, so it is batched with others from the
     // same event loop iteration.
@@ -478,6 +483,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.starting = null;
   }
 
+  /** Reports an idle worker to the master as ready, unless it is still waiting for resources. */
   private announce(worker: number): void {
     if (this.dead || this.shutdownState !== null) return;
     if (this.resources?.admits(worker) === false) return void this.unadmitted.add(worker);
@@ -485,12 +491,20 @@ export class HostedWorkerPool implements WorkerPool {
     this.events?.ready(worker);
   }
 
+  /**
+   * Takes an idle worker out of service, so that its CPUs can be released. Returns false if the
+   * master is about to use it.
+   */
   private recall(worker: number): boolean {
     if (this.events?.recall?.(worker) !== true) return false;
     this.unadmitted.add(worker);
     return true;
   }
 
+  /**
+   * Removes a finished assignment from the pool's records, and passes its result on. During a
+   * shutdown, a result that the master rejects makes the shutdown unclean instead of throwing.
+   */
   private deliver(result: CommandResult): void {
     const { worker, item, token } = result;
     this.groups.delete(`${item} ${token}`);
@@ -522,6 +536,7 @@ export class HostedWorkerPool implements WorkerPool {
     this.events?.result(lackedMemory ? { ...result, lackedMemory } : result);
   }
 
+  /** Passes an event to the shutdown state machine. Does nothing before the shutdown has begun. */
   private feed(event: ShutdownEvent): void {
     if (this.shutdownState === null) return;
     this.perform(stepShutdown(this.shutdownState, event, this.now()));

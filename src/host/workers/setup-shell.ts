@@ -37,9 +37,14 @@ const SAVING = `__flockstep_files=$2
 __flockstep_save() { /usr/bin/env -0 ${END} >|"$__flockstep_files/$1" || :; }
 trap '{ __flockstep_save after; } 2>/dev/null' EXIT`;
 
+/**
+ * Part of bash's DEBUG trap: appends each `export`, `unset` and `declare` outside a subshell to the
+ * file `named`. Passing "$_" as the last argument preserves its value for the setup.
+ */
 const LIST_NAMED =
   'case $BASH_SUBSHELL$BASH_COMMAND in ' +
   '"0export "*|"0unset "*|"0declare -"*) __flockstep_list "$BASH_COMMAND" "$_";; esac';
+/** Part of bash's DEBUG trap: saves the environment before what may be an `exec` or `exit`. */
 const SAVE_BEFORE_END =
   'case $BASH_SUBSHELL$BASH_COMMAND in 0*exec*|0*exit*) __flockstep_save after "$_";; esac';
 
@@ -88,8 +93,9 @@ for __flockstep_name in micromamba mamba; do
 done >/dev/null 2>&1`;
 
 /**
- * The script that runs the setup. It is a single line, so that line numbers in the shell's error
- * messages match those of the user's setup.
+ * The script that runs the setup. $1 is the user's command, $2 the directory for the saved
+ * environments, and $3 the initialization code. It is a single line, so that line numbers in the
+ * shell's error messages match those of the user's setup.
  */
 const RUNNING =
   'eval "$3"; __flockstep_save before; eval "set --; $1"; ' +

@@ -26,11 +26,14 @@ interface Turn {
    * the future is treated as expired.
    */
   readonly sinceMs: number;
+  /** How long after `sinceMs` the turn blocks other starts. */
   readonly forMs: number;
+  /** True until the command is known to have started. */
   readonly isStarting: boolean;
 }
 
 type Lease = Pick<Assignment, 'item' | 'token'>;
+/** The latest turn of each job. */
 type Turns = Record<string, Turn>;
 
 const leftMs = (turn: Turn | undefined): number => {
@@ -57,6 +60,7 @@ export class HostTurns implements StartTurns {
   /** The lease (item and token) of the command that this master is currently starting, or null. */
   private starting: string | null = null;
 
+  /** `parents` overrides the directories in which the registry may be created. */
   constructor(job: string, delayMs: number, parents?: readonly string[]) {
     this.job = job;
     this.delayMs = delayMs;
@@ -97,8 +101,9 @@ export class HostTurns implements StartTurns {
   }
 
   /**
-   * Runs `part` under the registry lock. Reopens the registry each time, because a /tmp cleanup job
-   * may have deleted it.
+   * Runs `part` under the registry lock, passing it the job's latest turn and a function that
+   * records a new one. Reopens the registry each time, because a /tmp cleanup job may have deleted
+   * it.
    */
   private locked<T>(part: (turn: Turn | undefined, write: (isStarting: boolean) => void) => T): T {
     const directory = openRegistry(this.parents);

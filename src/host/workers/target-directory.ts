@@ -25,6 +25,10 @@ import { ignoreFailure, unlessFailing } from '../../base/errors/expected-failure
  * The largest directory that is mirrored. Every worker creates its own links, at about 20 µs each.
  */
 const ENTRIES_MAX = 10_000;
+/**
+ * The name of every mirror directory. The mirror of `/` is in the scratch directory, and the mirror
+ * of each other directory is inside that of its parent.
+ */
 const LEVEL = '.flockstep-target';
 
 /**
@@ -48,6 +52,7 @@ const namesIn = (directory: string): string[] | null => {
   return names;
 };
 
+/** Joins a directory and a Latin-1 name from `namesIn` into a path of raw bytes. */
 const below = (parent: string | Buffer, name: string): Buffer =>
   Buffer.concat([
     typeof parent === 'string' ? bytesOfText(parent === '/' ? '' : parent) : parent,

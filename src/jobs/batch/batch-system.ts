@@ -11,7 +11,10 @@ import type { Queue, Submission } from '../../base/records/record-kinds.ts';
 
 export type BatchJob = Queue['jobs'][number];
 
-/** Why a batch job waits, and whether it will ever start. */
+/**
+ * Why a batch job waits. `isStuck` means that it will never start, and `remedy` is advice for the
+ * user.
+ */
 export type QueueWait = Pick<BatchJob, 'reason' | 'isStuck' | 'remedy'>;
 
 /** The `reason` value for a running batch job that the batch system has suspended. */
@@ -62,7 +65,7 @@ export interface AllocationPlan {
   readonly notice?: string | undefined;
 }
 
-/** Identifies a submission's batch jobs, which are matched by user and name. */
+/** The fields of a submission that identify its batch jobs, which are matched by user and name. */
 export type BatchJobs = Pick<Submission, 'name' | 'user' | 'options' | 'cluster'> &
   Partial<Pick<Submission, 'schema' | 'identity'>>;
 
@@ -157,9 +160,15 @@ export interface EnclosingJob<Name extends SystemName = SystemName> {
    * does not specify it.
    */
   memoryBytes?(environment: Environment): number | null;
-  /** Whether the system has sent this TERM to end the batch job, so that KILL follows. */
+  /**
+   * Whether the batch system has sent the SIGTERM described by `term` to end the batch job, so that
+   * SIGKILL will follow.
+   */
   isEnding?(environment: Environment, term: TermContext): Promise<boolean>;
-  /** How long after such a TERM commands may still run before the master ends them. Default: 0. */
+  /**
+   * How long commands may keep running after a SIGTERM for which `isEnding` is true, before the
+   * master ends them. Default: 0.
+   */
   readonly endingMs?: number;
   /**
    * Whether this TERM is only an advance warning of the time limit. Called only with

@@ -27,14 +27,24 @@ interface SubmittedStep {
   readonly record: Submission;
   readonly system: BatchSystem;
   readonly tickets: TicketLog;
+  /** True once no more of its batch jobs may start. */
   readonly isClosed: boolean;
+  /** The record that lists the step's upstream jobs, or null if it has none. */
   step(): Promise<StepRecord | null>;
+  /** The upstream batch jobs that this step must wait for. */
   awaited(): Promise<AwaitedJobs>;
   isPaused(): Promise<boolean>;
+  /** Whether some of its batch jobs have been deferred and have yet to be submitted. */
   isOwedNodes(): Promise<boolean>;
+  /** Whether masters from outside this submission have run the job more recently. */
   isOvertaken(): Promise<boolean>;
 }
 
+/**
+ * Returns the batch jobs to wait for in one upstream job. `directory` is that job's coordination
+ * directory, and `upstream` is its latest submission, if any. The last argument is the step that
+ * waits.
+ */
 const awaitedIn = async (
   directory: RealDirectory,
   upstream: SubmittedStep | null,
@@ -55,6 +65,8 @@ const awaitedIn = async (
     if (upstream.tickets.isSubmitting || (await upstream.isOwedNodes())) return null;
   }
   if (upstream !== null && !(await upstream.isOvertaken())) return [];
+  // The upstream job was never submitted, or has since been run in another way. There is no batch
+  // job to depend on, so defer this step while any of its masters is alive.
   const liveness = await (await findJob(directory))?.members();
   return liveness?.members.some(({ alive }) => alive) === true ? null : [];
 };

@@ -16,6 +16,8 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
   // No outcome has been recorded yet. This is normal: the root master closes the submission when
   // the work is done, and records the outcome a moment later.
   if (end === null) return true;
+  // The code is '' after a success. The other two report a failure in an upstream step or in
+  // `--export`, rather than in this job's own work. A later view means that another run has begun.
   return (
     ['', 'E_EARLIER_FAILED', 'E_EXPORT'].includes(end.code) &&
     ((await latestView(submission))?.view ?? 0) <= end.view
@@ -27,6 +29,7 @@ export const mayBeContinued = async (submission: StoredSubmission): Promise<bool
  */
 export const createFollowUp = async (ended: StoredSubmission): Promise<StoredSubmission | null> => {
   const { directory, record } = ended;
+  // `continues` is the number of the original submission, whose script every follow-up uses.
   const { schema: _schema, digest: _digest, continues = record.number, ...kept } = record;
   const { nodes = 0, options = [] } = (await ended.wanted()) ?? {};
   const number = record.number + 1;

@@ -50,7 +50,10 @@ const laterStepOf = async (directory: RealDirectory, file: string): Promise<Late
   return link === undefined ? null : { submission, upstreamName: link.name };
 };
 
-/** Returns this user's open submissions downstream of the job, in dependency order. */
+/**
+ * Returns this user's open submissions downstream of the job, in dependency order. `seen` holds the
+ * directories that the recursion has already visited.
+ */
 export const laterSteps = async (
   directory: RealDirectory,
   seen = new Set<string>(),
@@ -68,8 +71,8 @@ export const laterSteps = async (
 };
 
 /**
- * Updates the batch jobs of each step, and returns messages for the user. `prepare` returns null to
- * skip a step.
+ * Updates the batch jobs of each step, and returns messages for the user. `prepare` returns the
+ * options for `reconcile`, or null to skip the step.
  */
 const reconcileEach = async (
   steps: readonly LaterStep[],
@@ -105,6 +108,8 @@ const reconcileEach = async (
 export const startLaterSteps = async (directory: RealDirectory): Promise<string[]> =>
   reconcileEach(await laterSteps(directory), async ({ submission }) => {
     if (!(await submission.isOwedNodes())) return null;
+    // If the step has had batch jobs before, submit only the replacements that are due. Otherwise
+    // request all of its nodes.
     if ((await submission.tickets.read()).last > 0) return {};
     if (!(await submission.isOvertaken())) return { atLeast: Infinity };
     // Another run has superseded this submission, so its command may be outdated. End it, or it
@@ -129,6 +134,7 @@ export const detachLaterSteps = async ({
   if (steps.length === 0) return;
   if (!(await system.queue(record)).some(({ state }) => state === 'ending')) return;
   for (const { submission } of steps) {
+    // Skip a step whose masters have already started a run.
     if (submission.foundedViews.length > 0) continue;
     const { tickets } = submission;
     for (const { number } of validTicketsOf(await tickets.read()))

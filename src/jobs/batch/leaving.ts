@@ -11,6 +11,7 @@ import type { RefusalKind } from './batch-system.ts';
 import { isBatchError, batchOptionsDigest, reconcile, type Reconcilable } from './reconcile.ts';
 import { doublingPauses } from '../../base/async/waiting.ts';
 
+/** Describes the batch job that is exiting. */
 export interface Leaving {
   /**
    * The number of this batch job's ticket. Null if the job was submitted in the oldest stored
@@ -38,6 +39,10 @@ const ROUNDS_MAX = 3;
  */
 const ROUNDS_AT_LIMIT_MAX = 5;
 
+/**
+ * Whether the batch job may be requeued as it is. It may not if its ticket is revoked, the job is
+ * paused, or the user has since changed the batch options.
+ */
 const mayRequeue = async (submission: Reconcilable, ticket: number | null): Promise<boolean> => {
   if (ticket === null) return true;
   const { tickets } = submission;
@@ -71,6 +76,7 @@ export class Replacement {
    * sent a submit request.
    */
   private rounds = 0;
+  /** Whether the latest attempt got as far as sending a submit request. */
   private hasSubmitted = false;
 
   constructor(submission: Reconcilable, leaving: Leaving) {

@@ -16,7 +16,10 @@ export class OwnTicket {
     this.leaving = leaving;
   }
 
-  /** Resolves to true if the batch job may run. Otherwise logs the reason and resolves to false. */
+  /**
+   * Records that the batch job `id` has started, and resolves to true if it may run. Otherwise logs
+   * the reason and resolves to false.
+   */
   async begin(id: string): Promise<boolean> {
     const { submission } = this;
     const { ticket, log } = this.leaving;
@@ -39,6 +42,7 @@ export class OwnTicket {
     return ticket !== null && this.submission.tickets.isVoid(ticket);
   }
 
+  /** The reason why this batch job must exit, or null if it may continue. */
   get whyUnwanted(): string | null {
     if (this.submission.isClosed) return 'the submission was stopped';
     return this.isVoid ? 'this batch job is no longer wanted' : null;
@@ -55,8 +59,8 @@ export class OwnTicket {
   }
 
   /**
-   * Revokes the ticket. Does nothing if it is already revoked: the revoker decided whether to
-   * replace the node.
+   * Revokes the ticket. `returns` says when to request the node again, or is null for never. Does
+   * nothing if the ticket is already revoked, because whoever revoked it has made that decision.
    */
   async revoke(returns: RecallPolicy | null): Promise<void> {
     const { ticket } = this.leaving;
@@ -84,6 +88,10 @@ export class OwnTicket {
     if (!(await this.isPaused())) await this.arrangeReplacement();
   }
 
+  /**
+   * Requeues this batch job or submits a successor. If the batch system requeues a batch job by its
+   * exit status, resolves to that status, and otherwise to null.
+   */
   arrangeReplacement(): Promise<number | null> {
     return new Replacement(this.submission, this.leaving).run();
   }

@@ -21,6 +21,7 @@ import { ALLOCATION_LOGS, StoredSubmission } from './submission.ts';
 
 type Allocations = NonNullable<Status['allocations']>;
 
+/** How long a cached response is used by default. */
 const SHARED_MS = 10_000;
 /**
  * The batch system's error text is truncated to this length, so that our advice still fits in the
@@ -108,6 +109,7 @@ const outOfMemoryText = async (submission: StoredSubmission): Promise<string | n
   return null;
 };
 
+/** Explains to the user why an unfinished submission has no batch jobs in the queue. */
 const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   if (await submission.isPaused())
     return 'the job is paused; run `flockstep resume` to submit new batch jobs';
@@ -122,12 +124,17 @@ const lastEndText = async (submission: StoredSubmission): Promise<string> => {
   );
 };
 
+/** Whether this is a pipeline step whose batch jobs an upstream step has yet to submit. */
 const isDeferred = async (submission: StoredSubmission): Promise<boolean> =>
   ((await submission.step())?.from.length ?? 0) > 0 &&
   (await submission.isOwedNodes()) &&
   !(await submission.isPaused()) &&
   (await submission.lastRefusal()) === null;
 
+/**
+ * Summarizes the submission's batch jobs. If the batch system cannot be queried, the error is
+ * returned in `trouble`.
+ */
 export const allocationsOf = async (
   submission: StoredSubmission,
   ageMsMax?: number,
@@ -144,6 +151,7 @@ export const allocationsOf = async (
           'the earlier step has not submitted batch jobs for it; run `flockstep resume` to submit them',
       };
     if (jobs.length === 0) return { ...summary, lastEnd: await lastEndText(submission) };
+    // Also report a node that was turned away because its file system failed the lock proof.
     const refused = await submission.lastEndOfStart('E_NOT_QUALIFIED');
     return refused === null ? summary : { ...summary, refusal: printable(refused.text) };
   } catch (error) {

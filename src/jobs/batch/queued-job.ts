@@ -27,6 +27,7 @@ import { StoredSubmission } from './submission.ts';
 import { AWAITS_RERUN } from '../reader/results/retained.ts';
 import { CANCELLED } from '../../base/records/items/failure-reasons.ts';
 
+/** Stands in for the result of the check when there is no usable one. */
 const UNCHECKED = {
   counts: { items: 0, pending: 0, leased: 0, committing: 0, done: 0, failed: 0 },
   request: 0,
@@ -39,12 +40,17 @@ export interface QueuedItem extends OpenItem {
   readonly isCancelled: boolean;
 }
 
+/**
+ * Merges the queued items into the stored results. A queued item normally replaces its stored
+ * result. If `keepsResults` is true, a successful result is listed instead, marked as outdated.
+ */
 function* withQueued(
   stored: Iterable<ItemResult> | null,
   queued: Iterable<QueuedItem>,
   keepsResults: boolean,
 ): Generator<ItemResult> {
   const retained = new Set<string>();
+  // Maps the key of each queued item to the details of its stored result, if it has one.
   const named = new Map<string, Pick<ItemResult, 'content' | 'parameters'> | undefined>();
   if (stored !== null) for (const { item = '' } of queued) named.set(item, undefined);
   for (const result of stored ?? []) {
@@ -103,14 +109,15 @@ export class QueuedJob {
     if (job !== null) {
       const { checked } = submission.record;
       if (checked === undefined || submission.isClosed) return null;
+      // A master has begun to list the inputs since the check, so the ledger is up to date.
       if ((await lastSelection(directory, epoch)).selection > checked.view) return null;
     }
     return new QueuedJob(submission, job, await readLogEnd(portsOf(directory), epoch));
   }
 
   /**
-   * The result of the check. It is ignored if `gc` has since removed the ledger that it was based
-   * on.
+   * The result of the check: the item counts, and the position in the request log up to which they
+   * are current. It is ignored if `gc` has since removed the ledger that it was based on.
    */
   private get checked(): Pick<NonNullable<Submission['checked']>, 'counts' | 'request'> {
     const { checked } = this.submission.record;
@@ -152,6 +159,7 @@ export class QueuedJob {
    */
   private async read(): Promise<{ items: Iterable<QueuedItem>; added: number; retried: number }> {
     const checked = this.checked === UNCHECKED ? [] : readCheckedItems(this.submission);
+    // The names of items that were cancelled before they were in the ledger.
     const held = await readHeldCancels(portsOf(this.submission.directory), this.end);
     const requested = await this.requested();
     const unchecked = new Set([...requested.added, ...requested.retried].map(queuedItemIdentity));
@@ -179,6 +187,7 @@ export class QueuedJob {
   /** The counts that the job will have once its inputs are listed. */
   async counts(): Promise<LedgerCounts> {
     const { counts, request } = this.checked;
+    // The counts still hold if no request has added or cancelled items since the check.
     if (this.end.state.lastOnItems <= request) return counts;
     const { items, added, retried } = await this.read();
     let cancelled = 0;

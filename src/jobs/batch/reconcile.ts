@@ -39,6 +39,7 @@ export interface Reconcilable {
   readonly tickets: TicketLog;
   /** The path of the batch script on this host. */
   readonly script: string;
+  /** True once the job has finished or been stopped, so that it needs no more batch jobs. */
   readonly isClosed: boolean;
   /** Whether any of the submission's batch jobs has ever started. */
   readonly hasBegun: boolean;
@@ -59,7 +60,8 @@ export interface Reconcilable {
 export interface ReconcileOptions extends NodeDemand {
   /**
    * True if the user has just given the options on the command line. Options that delay the first
-   * start, such as a begin time, then apply too.
+   * start, such as a begin time, then apply too, and the batch jobs get this process's environment
+   * instead of the stored one.
    */
   readonly isTyped?: boolean;
   /** New batch jobs start after these have ended. */
@@ -100,13 +102,17 @@ export const isBatchError = (error: unknown): error is FlockstepError =>
   isFlockstepError(error) && error.code === 'E_BATCH';
 
 class Reconciler implements ReconcileProgress {
+  /** The tickets that this call has created. */
   readonly own = new Set<number>();
+  /** The tickets of `own` whose batch jobs the batch system has accepted. */
   readonly accepted = new Set<number>();
+  /** How many nodes this call has requested, not counting replacements that were already due. */
   recalled = 0;
   private readonly submission: Reconcilable;
   private readonly options: ReconcileOptions;
   private readonly submitted = new Set<string>();
   private readonly cancelled = new Set<string>();
+  /** For each ticket whose batch job is missing or terminating, when that was first seen. */
   private doubtedSince = new Map<number, number>();
   private queue: readonly BatchJob[] = [];
   /**
@@ -121,6 +127,7 @@ class Reconciler implements ReconcileProgress {
   private awaited: AwaitedJobs | undefined;
   /** The error from the last submit request whose outcome is unknown. */
   private unanswered: FlockstepError | null = null;
+  /** How many of its own tickets this call has had to revoke. */
   private lost = 0;
   /** Once this is set, no more batch jobs are submitted. */
   private refusal: FlockstepError | null = null;
@@ -130,12 +137,14 @@ class Reconciler implements ReconcileProgress {
     this.options = options;
   }
 
+  /**
+   * Returns how long the ticket's batch job has been missing from the queue or terminating. After a
+   * timeout, the caller gives up on it. The time restarts from zero when the whole listing becomes
+   * empty. That may be a transient error of the batch system, and acting on it at once could
+   * overlook a batch job that needs to be cancelled.
+   */
   doubtedMs(ticket: number): number {
     const now = this.submission.clock.now();
-    // Returns how long the ticket's batch job has been missing from the queue or terminating; after
-    // a timeout, the caller gives up on it. The time restarts from zero when the whole listing
-    // becomes empty. That may be a transient error of the batch system, and acting on it at once
-    // could overlook a batch job that needs to be cancelled.
     return now - Math.max(this.doubtedSince.get(ticket) ?? now, this.emptySinceMs ?? -Infinity);
   }
 
@@ -178,6 +187,10 @@ class Reconciler implements ReconcileProgress {
     }
   }
 
+  /**
+   * Reads the desired state and the tickets. Resolves to null if the submission is closed, or is in
+   * a format without tickets.
+   */
   private async situation(): Promise<(Situation & { readonly wanted: Nodes }) | null> {
     const { submission } = this;
     const wanted = submission.isClosed ? null : await submission.wanted();
@@ -185,6 +198,7 @@ class Reconciler implements ReconcileProgress {
     const tickets = await submission.tickets.read();
     this.count = validTicketsOf(tickets).length;
     if (this.awaited === undefined && submission.awaited) this.awaited = await submission.awaited();
+    // A step that cannot yet depend on its upstream batch jobs is treated as paused.
     const isPaused = this.awaited === null || (await submission.isPaused());
     const { nodes, options } = wanted;
     return { tickets, wanted, nodes, options: batchOptionsDigest(options), isPaused };
@@ -270,7 +284,10 @@ class Reconciler implements ReconcileProgress {
     return this.own.size > before;
   }
 
-  /** Resolves to true if the batch system returned a batch job id. */
+  /**
+   * Submits the batch job for ticket `number`, which replaces the ticket `earlier`, if any.
+   * Resolves to true if the batch system returned a batch job id.
+   */
   private async submit(
     number: number,
     earlier: OpenTicket | null,

@@ -11,6 +11,7 @@ import { bytesOfText, hasRawBytes } from '../../base/strings/bytes.ts';
 import { printable, shellWords } from '../../base/strings/words.ts';
 import type { BatchSystem } from './batch-system.ts';
 
+/** Whether a byte needs no escape inside $'…': printable ASCII other than ' and backslash. */
 const isPlain = (byte: number): boolean => /[ -&(-[\]-~]/.test(String.fromCharCode(byte));
 
 /** Quotes a word for bash, keeping it on one line. */
@@ -44,11 +45,17 @@ export interface ScriptParts {
   readonly system: BatchSystem;
   /** The command that submits the script. Used only for a comment in the script. */
   readonly submitCommand: readonly string[];
+  /**
+   * The submission's unique ID. A batch job that finds another ID stored in the job does nothing.
+   */
   readonly identity: string;
+  /** The most times that the script restarts a killed master (`--max-replacements`). */
   readonly replacementsMax: number;
+  /** The master's working directory. */
   readonly directory: string;
   /** The paths of the Node executable and flockstep's main script. */
   readonly program: readonly [string, string];
+  /** The master's flags. */
   readonly options: readonly string[];
   readonly command: readonly string[];
   /** The directory in which the script must open its own log, or null. */

@@ -16,6 +16,7 @@ export interface StoppedAllocations {
   readonly trouble: string | null;
 }
 
+/** The outcome to record for a submission that was stopped for the reason `text`. */
 export const stoppedEnd = (text: string): End => ({
   batchJob: '',
   exitCode: ERRORS.E_INTERRUPTED.exitCode,
@@ -34,9 +35,9 @@ export const isStopped = async (submission: StoredSubmission): Promise<boolean> 
 };
 
 /**
- * Ends the submission and cancels its waiting batch jobs. Even if the batch system is unreachable,
- * no batch job is replaced, and any that start later exit immediately. Resolves to null if there
- * was nothing to stop.
+ * Ends the submission and cancels its waiting batch jobs, or all of them with `endsRunning`. Even
+ * if the batch system is unreachable, no batch job is replaced, and any that start later exit
+ * immediately. Resolves to null if there was nothing to stop.
  */
 export const stopAllocations = async (
   submission: StoredSubmission,

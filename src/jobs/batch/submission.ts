@@ -77,6 +77,7 @@ export const ALLOCATION_LOGS = 'allocations';
 
 export type End = Pick<AllocationEnd, 'batchJob' | 'exitCode' | 'code' | 'text'>;
 
+/** Identifies a directory by both path and inode, so that a move can be told from a copy. */
 const placeOf = ({ root }: RealDirectory): Pick<Submission, 'path' | 'inode'> => ({
   path: root,
   inode: String(inodeOf(statSync(root, { bigint: true }))),
@@ -139,6 +140,7 @@ export class StoredSubmission implements Reconcilable {
   readonly system: BatchSystem;
   readonly clock = new RealClock();
   readonly tickets: TicketLog;
+  /** The file system that held the directory when it was opened, to detect an unmount. */
   private readonly device: number;
 
   private constructor(directory: RealDirectory, record: Submission) {
@@ -191,12 +193,17 @@ export class StoredSubmission implements Reconcilable {
     return this.record.epoch ?? this.record.digest;
   }
 
+  /**
+   * The path of one of the submission's files, relative to the coordination directory. A follow-up
+   * (follow-up.ts) shares some files with the submission that it continues.
+   */
   path(file: keyof typeof SUBMISSION_FILES): string {
     const { number, continues = number } = this.record;
     const isShared = ['script', 'arguments', 'environment', 'step'].includes(file);
     return `${layout.submission(isShared ? continues : number)}/${SUBMISSION_FILES[file]}`;
   }
 
+  /** Like `path`, but as an absolute path on this host. */
   hostPath(file: keyof typeof SUBMISSION_FILES): string {
     return this.directory.hostPath(this.path(file));
   }
@@ -266,6 +273,10 @@ export class StoredSubmission implements Reconcilable {
     return highestNumber(this.directory.listFresh(this.path('wants')) ?? [], WANTS_NAME);
   }
 
+  /**
+   * The node count and batch options that the user requested most recently. Null for a submission
+   * in the oldest stored format, which has no node count.
+   */
   async wanted(): Promise<Nodes | null> {
     const { nodes, options } = this.record;
     if (nodes === undefined) return null;
@@ -274,6 +285,7 @@ export class StoredSubmission implements Reconcilable {
     return readRecord(this, `${this.path('wants')}/${last}.json`, WANTED);
   }
 
+  /** Stores a new node count and batch options, which supersede the earlier ones. */
   async want({ nodes, options }: Nodes): Promise<void> {
     const bytes = sealRecord({ schema: WANTED.schema, nodes, options });
     for (let number = this.lastWants + 1; ; number += 1) {
@@ -291,6 +303,7 @@ export class StoredSubmission implements Reconcilable {
     return readStepIn(this.directory, this.path('step'));
   }
 
+  /** The upstream batch jobs that this submission's batch jobs must wait for. */
   awaited(): Promise<AwaitedJobs> {
     return findBatchDependencies(this, (directory) => StoredSubmission.open(directory));
   }
@@ -303,6 +316,10 @@ export class StoredSubmission implements Reconcilable {
     return last === 0 || open.some(({ isVoid, returns }) => isVoid && returns === 'due');
   }
 
+  /**
+   * True if the input options have changed, but `submit` found nothing to run. No master has then
+   * listed the inputs, so the ledger still has the previous selection.
+   */
   get isUnlisted(): boolean {
     return this.directory.listFresh(this.path('unlisted')) !== null;
   }
@@ -329,10 +346,12 @@ export class StoredSubmission implements Reconcilable {
     return this.writeEnd(this.path('end'), end);
   }
 
+  /** The names of the files in starts/. */
   get marks(): string[] {
     return this.directory.listFresh(this.path('starts')) ?? [];
   }
 
+  /** Whether any batch job has started. Always true for a follow-up of an earlier submission. */
   get hasBegun(): boolean {
     return this.record.continues !== undefined || this.marks.length > 0;
   }
@@ -341,6 +360,7 @@ export class StoredSubmission implements Reconcilable {
     return this.writeMark(`${this.path('starts')}/${markName(start, mark)}`);
   }
 
+  /** Records how one allocation ended. */
   async endStart(start: Start, end: End): Promise<void> {
     await this.writeEnd(`${this.path('starts')}/${markName(start, 'json')}`, end);
   }
@@ -391,6 +411,7 @@ export class StoredSubmission implements Reconcilable {
     return own.run !== latest.run || own.configuration !== latest.configuration;
   }
 
+  /** The views with which this submission's masters have started a run. Empty if none has yet. */
   get foundedViews(): number[] {
     return (this.directory.listFresh(this.path('views')) ?? []).map(Number);
   }
@@ -406,6 +427,7 @@ export class StoredSubmission implements Reconcilable {
     return Math.max(0, Date.now() - mtimeMs);
   }
 
+  /** Records that one of this submission's masters has started a run with this view. */
   markFounded(view: number): Promise<void> {
     return this.writeMark(`${this.path('views')}/${view}`);
   }

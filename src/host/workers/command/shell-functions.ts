@@ -10,13 +10,17 @@ import { bytesOfText } from '../../../base/strings/bytes.ts';
 import { commandNames, exportedFunction } from '../../../base/template/shell/script-commands.ts';
 import { locateProgram } from '../../process/locate-program.ts';
 
-/** Keeps the total number of functions and programs within the schema's limit. */
+/**
+ * Functions are stored in the same list as the command's programs, and the schema limits the length
+ * of that list.
+ */
 const FUNCTIONS_MAX = 120;
 const WORD = /[\w.:+@-]+/g;
 
 /**
- * Returns the definition for a `Program` name, or undefined if the name does not refer to an
- * exported function.
+ * Returns the definition of an exported function, or undefined if `name` does not refer to one.
+ * `name` is the stored form that `functionsOf` returns: FUNCTION_PREFIX followed by the function's
+ * name.
  */
 export const functionDefinition = (name: string, environment: Environment): string | undefined =>
   name.startsWith(FUNCTION_PREFIX)
@@ -36,6 +40,7 @@ export const functionDigest = (name: string, environment: Environment): string |
 export const functionsOf = (command: readonly string[], environment: Environment): Program[] => {
   const [defined, missing] = [new Set<string>(), new Set<string>()];
   const commands = [command];
+  // The list grows during the loop: the body of each function that is found is searched in turn.
   for (const words of commands) {
     for (const word of words.join(' ').match(WORD) ?? []) {
       const definition = exportedFunction(word, environment);

@@ -16,7 +16,7 @@ export interface StartRequest {
   readonly directory?: string | undefined;
   /** The environment that all commands share. It is the same object until `--setup` changes it. */
   readonly common: Readonly<Record<string, string>>;
-  /** Added to `common`. */
+  /** This command's own variables, which are added to `common`. */
   readonly environment: Readonly<Record<string, string>>;
   readonly stdout: CapturePipe;
   readonly stderr: CapturePipe;
@@ -29,7 +29,7 @@ export interface StartEvents {
    * can run the command.
    */
   started(pid: number): void;
-  /** Called instead of `started`, and never synchronously by `start`. */
+  /** Called instead of `started` if the start fails. `start` never calls it synchronously. */
   failed(error: unknown): void;
   /**
    * Called when the command's main process has exited. `mayBeLeft` is false if its process group is
@@ -51,7 +51,10 @@ export interface StartEvents {
    * `returned`.
    */
   isBeingEnded(): boolean;
-  /** False cancels the timeout, and true restarts it from zero. */
+  /**
+   * Switches the command's `--timeout` off (false), or restarts it from zero (true). This excludes
+   * the time that resident-starter.ts spends preparing its process.
+   */
   setTimed(isTimed: boolean): void;
 }
 

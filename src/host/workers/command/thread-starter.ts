@@ -58,9 +58,14 @@ interface Command {
 
 class SpawnThread {
   readonly commands = new Map<number, Command>();
+  /**
+   * The thread blocks its event loop by waiting on this flag, so `send` must set it to have a
+   * request noticed.
+   */
   private readonly wakeFlag = new Int32Array(new SharedArrayBuffer(4));
   private readonly worker: Worker;
 
+  /** `onLost` is called if the thread crashes. */
   constructor(onLost: () => void) {
     this.worker = new Worker(SPAWN_PROGRAM, {
       eval: true,

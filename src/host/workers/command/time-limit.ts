@@ -51,6 +51,10 @@ export class TimeLimit {
     this.timer = this.options.clock.after(delayMs, () => void this.check(dueAtMs));
   }
 
+  /**
+   * Reports a timeout, unless an outage has postponed the deadline. `wasDueAtMs` is the deadline at
+   * the time when this check was scheduled.
+   */
   private async check(wasDueAtMs: number): Promise<void> {
     const { clock, checkForOutage, onExceeded } = this.options;
     if ((await checkForOutage?.()) === true) this.noteHeartbeat(true);

@@ -15,6 +15,10 @@
  */
 type Phase = 'starting' | 'running' | 'leftovers' | 'ended';
 
+/**
+ * Why a command is terminated: it exceeded its time limit or its memory limit, or flockstep was
+ * asked to stop it.
+ */
 export type StopCause = 'timeout' | 'memory' | 'stop';
 
 interface Termination {
@@ -23,6 +27,7 @@ interface Termination {
    * The signal to send. If the command has not started yet, it is signalled as soon as it starts.
    */
   readonly signal: 'SIGTERM' | 'SIGKILL';
+  /** When the grace period ends and SIGKILL is due. */
   readonly killAtMs: number;
   /**
    * True if the termination interrupted the command, as opposed to arriving after it had already
@@ -37,7 +42,10 @@ export interface RunState {
 }
 
 export type RunEvent =
-  /** `leader-ended` also stands for a failed start. */
+  /**
+   * `leader-ended` means that the command's main process (the group leader) has exited or failed to
+   * start. `ended` means that its leftover processes have been dealt with too.
+   */
   | { readonly kind: 'started' | 'leader-ended' | 'ended' }
   | { readonly kind: 'terminate'; readonly cause: StopCause; readonly killAtMs: number }
   /**
@@ -47,7 +55,9 @@ export type RunEvent =
   | { readonly kind: 'signalled'; readonly hasMembers: boolean }
   /** Some process still has stdout or stderr open after the command's main process has exited. */
   | { readonly kind: 'output-held' }
+  /** The termination's `killAtMs` has been reached. */
   | { readonly kind: 'grace-over' }
+  /** Processes that outlived the main process have not exited in time, and must be killed. */
   | { readonly kind: 'leftovers-overdue'; readonly nowMs: number };
 
 export const STARTING_RUN: RunState = { phase: 'starting', termination: null };

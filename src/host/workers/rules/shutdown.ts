@@ -49,6 +49,7 @@ export interface ShutdownState {
   readonly graceMs: number;
   /** Indexed by worker - 1. */
   readonly phases: readonly WorkerPhase[];
+  /** The number of results that the master failed to handle during the shutdown. */
   readonly resultErrors: number;
   readonly quarantinedAcks: number;
   readonly communicationErrors: number;
@@ -56,9 +57,10 @@ export interface ShutdownState {
 }
 
 export type ShutdownEvent =
+  /** A command has finished. `accepted` is false if the master failed to handle its result. */
   | { readonly kind: 'result'; readonly worker: number; readonly accepted: boolean }
   | { readonly kind: 'ready'; readonly worker: number }
-  /** `ack` is null if the message was malformed. */
+  /** `source` is the worker that sent the message. `ack` is null if the message was malformed. */
   | { readonly kind: 'ack'; readonly source: number; readonly ack: Ack | null }
   | { readonly kind: 'communication-error' }
   /**
@@ -162,10 +164,11 @@ const withPhase = (state: ShutdownState, worker: number, phase: WorkerPhase): Sh
   phases: state.phases.with(worker - 1, phase),
 });
 
+/** Returns the workers that have stopped or, if `stopped` is false, those that have not. */
 const workersIn = (state: ShutdownState, stopped: boolean): number[] =>
   state.phases.flatMap((phase, index) => ((phase === 'stopped') === stopped ? [index + 1] : []));
 
-/** Has the fields of ShutdownOutcome in base/ports/workers.ts. */
+/** Summarizes a shutdown. The result has the fields of ShutdownOutcome in base/ports/workers.ts. */
 export const shutdownOutcome = (state: ShutdownState, nowMs: number) => {
   const pending = workersIn(state, false);
   return {

@@ -25,19 +25,24 @@ export type RecallPolicy = 'due' | 'idle';
 export interface OpenTicket {
   readonly number: number;
   readonly slot: number;
+  /** The number of the ticket that this one replaces, or 0. */
   readonly replaces: number;
+  /** The digest of the options with which the batch job was submitted. */
   readonly options: string;
   /** The batch job id. Null until the submitter or the batch job itself records it. */
   readonly id: string | null;
   readonly isVoid: boolean;
+  /** When to request the node again once the ticket is revoked. Null if no policy is stored. */
   readonly returns: RecallPolicy | null;
 }
 
 export interface Tickets {
+  /** The highest ticket number, or 0 if there are no tickets. */
   readonly last: number;
   /** The total number of slots ever created. */
   readonly slots: number;
   readonly open: readonly OpenTicket[];
+  /** The ids of the batch jobs whose tickets are revoked. */
   readonly voidIds: ReadonlySet<string>;
   /**
    * True if the queue may contain a stray: a batch job whose ticket was revoked before its id was
@@ -48,6 +53,7 @@ export interface Tickets {
 
 export interface Situation {
   readonly tickets: Tickets;
+  /** The number of nodes that the user wants. */
   readonly nodes: number;
   /** The digest of the options that are wanted now. */
   readonly options: string;
@@ -72,6 +78,7 @@ export interface NodeDemand {
    * so it handles only its own slot.
    */
   readonly leaving?: number;
+  /** If true, batch jobs that the batch system will never start are replaced. */
   readonly replacesStuck?: boolean;
 }
 
@@ -81,6 +88,7 @@ export interface ReconcileProgress {
   readonly own: ReadonlySet<number>;
   /** The tickets of `own` that the batch system has accepted. */
   readonly accepted: ReadonlySet<number>;
+  /** How many nodes this caller has requested, not counting those with the policy `due`. */
   readonly recalled: number;
   /** How long the ticket's batch job has been continuously missing or ending. */
   doubtedMs(ticket: number): number;
@@ -89,11 +97,12 @@ export interface ReconcileProgress {
 /** A batch job is considered gone once it has been missing from every listing for this long. */
 export const MISSING_MS = 6_000;
 /**
- * How long to wait for a terminating batch job, which may still be requeued. Slurm's KillWait is 30
- * s.
+ * How long to wait for a terminating batch job, which may still be requeued. This exceeds the 30 s
+ * that Slurm allows between TERM and KILL (KillWait).
  */
 export const TERMINATING_WAIT_MS = 40_000;
 
+/** A ticket to revoke, and when to request its node again (null for never). */
 export interface Voiding {
   readonly ticket: OpenTicket;
   readonly returns: RecallPolicy | null;
@@ -134,6 +143,11 @@ export const matchUnconfirmedTicket = (
   return ticket === undefined || job === undefined || isAmbiguous ? null : { ticket, id: job.id };
 };
 
+/**
+ * Returns a function that looks up the state of a ticket's batch job. Tickets without an id cannot
+ * be matched individually. They all count as waiting if the queue has enough unidentified batch
+ * jobs to account for them, and otherwise as missing.
+ */
 const stateFinder = (
   queue: readonly BatchJob[],
   tickets: Tickets,
@@ -161,6 +175,11 @@ export const recallPolicyOf = ({ returns, replaces, id }: OpenTicket): RecallPol
 /** The order in which surplus batch jobs are dropped, so that the least work is lost. */
 const SURPLUS_ORDER: readonly QueueState[] = ['missing', 'stuck', 'waiting', 'ending', 'running'];
 
+/**
+ * Decides which valid tickets to revoke: those in excess of the wanted nodes, those whose waiting
+ * batch jobs must be replaced or withdrawn for a pause, and those whose batch jobs have been
+ * missing or terminating for too long.
+ */
 export const reviewTickets = (
   { tickets, nodes, options, isPaused }: Situation,
   queue: readonly BatchJob[],
@@ -193,6 +212,8 @@ export const reviewTickets = (
     // getting a response.
     const isInCharge = demand.leaving === undefined || demand.leaving === ticket.number;
     const isOwed = isInCharge && recallPolicyOf(ticket) !== null;
+    // A vanished batch job matters only if something would be submitted in its place. For this
+    // caller's own tickets, that is so only if the submit request was never confirmed.
     const matters = isOwn ? ticket.id === null : isShort || isOwed;
     if (isPaused || !matters || !isUnsure(ticket)) continue;
     const timeoutMs = state === 'ending' ? TERMINATING_WAIT_MS : MISSING_MS;

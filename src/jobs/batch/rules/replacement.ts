@@ -26,6 +26,7 @@ export interface Start {
  */
 export type AllocationMark = 'began' | 'worked' | 'idle' | 'recalled';
 
+/** The file name of a marker. The suffix `json` names the record of how the start ended. */
 export const markName = ({ slot, number }: Start, mark: AllocationMark | 'json'): string =>
   `${slot}.${number}.${mark}`;
 
@@ -67,6 +68,7 @@ export const historyOf = (names: readonly string[], slot: string): SlotHistory =
   };
 };
 
+/** A slot is always allowed this many consecutive allocations in which no command finishes. */
 const FRUITLESS_MIN = 3;
 
 /**
