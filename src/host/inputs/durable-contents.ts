@@ -17,6 +17,7 @@ import { RealOutputFiles } from '../fs/output-files.ts';
 import type { ContentFacts, ContentRefusal } from '../../base/ports/output-files.ts';
 import type { InputPort } from '../../base/ports/inputs.ts';
 
+/** The stored content's digest (`id`) and size, or the reason why it was rejected. */
 export type StoreInputOutcome =
   { readonly id: string; readonly bytes: number } | { readonly refused: string };
 

@@ -62,6 +62,7 @@ export async function* scanList(
     const known = { count: last.count, has: () => true };
     return yield* source.scan({ ...share, known, isSample: true });
   }
+  // `withStoredOrder` fills this with the digests of the files that store the order of the items.
   const orders: string[] = [];
   yield* withStoredOrder(source.scan(share), share, job, orders);
   const selected = await share.finishList?.();

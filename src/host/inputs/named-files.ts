@@ -12,6 +12,7 @@ import { bytesOfText } from '../../base/strings/bytes.ts';
 import { ignoreFailure } from '../../base/errors/expected-failures.ts';
 import { BoundedMap } from '../../base/async/bounded-map.ts';
 
+/** Returns the file's name, size and modification time, or null if it is not a regular file. */
 export const namedFileOf = (name: string, status: BigIntStats | null): NamedFile | null =>
   status?.isFile() === true ? { name, ...stampOf(status) } : null;
 

@@ -23,6 +23,8 @@ const hashOf = ({ name }: Named): number => {
 const declarationOf = (file: string, input: string): string | null => {
   if (dirname(file) !== dirname(input)) return null;
   const leaf = basename(file);
+  // `part` is the text to find in the file's name. `atStart` is the placeholder to use if the name
+  // begins with it, and `within` the one to use if other text precedes it.
   const forms = [
     { part: basename(input), atStart: '{}', within: '{/}' },
     { part: basename(input, extname(input)), atStart: '{.}', within: '{/.}' },
@@ -30,6 +32,7 @@ const declarationOf = (file: string, input: string): string | null => {
   for (const { part, atStart, within } of forms)
     for (let at = leaf.indexOf(part); at >= 0; at = leaf.indexOf(part, at + 1)) {
       const [before, after] = [leaf.slice(0, at), leaf.slice(at + part.length)];
+      // Skip a match inside a longer word: `data.out` is not named after the input `a`.
       if (/[\p{L}\p{N}]$/u.test(before) || /^[\p{L}\p{N}]/u.test(after)) continue;
       return before === '' ? atStart + after : `{//}/${before}${within}${after}`;
     }

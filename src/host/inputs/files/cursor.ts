@@ -31,6 +31,7 @@ import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 const LISTINGS_AFTER_CHANGE = 4;
 /** Even an unchanged directory is listed again after this many polls. */
 const LISTING_EVERY = 60;
+/** A poll yields to the event loop after visiting this many directories. */
 const DIRECTORIES_PER_TURN = 16;
 /** The names of temporary files of editors, copy programs and fuzzers. */
 const UNFINISHED = /^\.|^#.*#$|~$|\.(tmp|part|partial|swp|crdownload)$|^README\.txt$/;
@@ -60,12 +61,16 @@ const unexamined = (entry: UnsettledFile['entry']): UnsettledFile => ({
 });
 
 interface DirectoryState {
+  /** The device and inode, which reveal that the directory has been replaced. */
   identity: string;
+  /** A summary of the last stat result, which changes when an entry is added or removed. */
   stamp: string;
   polls: number;
   unchangedPolls: number;
+  /** When a poll last saw `stamp` change, by the monotonic clock. */
   changedAtMs: number;
   subdirectories: readonly WalkDirectory[];
+  /** The files that have been reported, except AFL++ queue entries that `highest` covers. */
   readonly seen: Set<string>;
   /** Files that were reported and then removed. */
   readonly removed: Set<string>;
@@ -84,8 +89,9 @@ const statusOf = (path: string | Buffer): Promise<BigIntStats | null> =>
   });
 
 /**
- * Returns a string that changes whenever the file does. On an error it returns the errno, and the
- * later read reports the problem.
+ * Returns a string that changes whenever the file does: its version key, a space and its ctime. For
+ * a symbolic link, the key is that of the target, and the ctime is the later of the two. On an
+ * error it returns the errno, and the later read reports the problem.
  */
 const fingerprintOf = async (path: string | Buffer): Promise<string> => {
   try {
@@ -110,9 +116,11 @@ export const isQueueEntry = (leaf: string): boolean => AFL_NAME.test(leaf);
 export class InputCursor {
   private readonly root: string;
   private readonly admit: (name: string) => boolean;
+  /** The state of each directory, by its path relative to `root`. */
   private readonly known = new Map<string, DirectoryState>();
   /** The directories that could not be listed in the last poll. */
   private readonly closed = new Set<string>();
+  /** This master's share of the inputs in the last poll, as `rank/size`. */
   private share = '';
   private reported = new Rechecks<SettledEntry>();
   /** The directories that were skipped because they belong to other jobs. */
@@ -213,6 +221,10 @@ export class InputCursor {
     }
   }
 
+  /**
+   * Lists one directory if a listing is due, and appends its newly settled files to `found`.
+   * Returns its state, or null if it is no longer a directory.
+   */
   private async visit(
     at: WalkDirectory,
     share: Share,
@@ -245,6 +257,10 @@ export class InputCursor {
     return known;
   }
 
+  /**
+   * Lists a directory, records its subdirectories, and adds the new files in this master's share to
+   * `known.waiting`.
+   */
   private async list(at: WalkDirectory, known: DirectoryState, share: Share): Promise<void> {
     this.listings += 1;
     const entries = await entriesOf(at);
@@ -279,6 +295,10 @@ export class InputCursor {
     known.subdirectories = directories;
   }
 
+  /**
+   * Takes a new fingerprint (`now`) of each waiting file, and moves those that have settled to
+   * `found`.
+   */
   private async settle(
     path: string | Buffer,
     known: DirectoryState,

@@ -28,6 +28,7 @@ export interface ListedInput {
    */
   readonly path: string | Buffer;
   readonly kind: WalkEntry['kind'];
+  /** The reason why a directory could not be listed, for an entry of kind 'closed'. */
   readonly errno?: string;
   /**
    * Identifies the file independently of mount points and of how its path was typed (see

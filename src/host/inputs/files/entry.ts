@@ -17,6 +17,7 @@ export const abbreviateName = (text: string): string =>
     ? text
     : `${text.slice(0, SHOWN_CHARACTERS / 2)}…${text.slice(-SHOWN_CHARACTERS / 2)}`;
 
+/** Returns the reason why the name is invalid, or null if it is valid. */
 export const validateInputName = (name: string): string | null => {
   if (name.includes('\0')) return 'has a NUL character in its name';
   return name.length > NAME_CHARACTERS_MAX ? 'has too long a name' : null;
@@ -27,9 +28,14 @@ export interface IdentifiedContent
     Pick<ContentFacts, 'kind' | 'sha256' | 'bytes'>,
     Pick<FoundInput, 'modifiedNs' | 'inode' | 'unhashed' | 'isFinished'> {}
 
+/**
+ * Whether the input is identified by its content alone, whatever its name. This applies to the
+ * entries of a fuzzer's queue.
+ */
 export const isOncePerContent = (name: string): boolean => isQueueEntry(baseName(name));
 
 interface Placement {
+  /** True if the content was copied into the job's input store. */
   readonly stored: boolean;
   readonly numbering?: Numbering | undefined;
   readonly origin?: string | undefined;

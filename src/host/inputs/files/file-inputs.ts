@@ -64,6 +64,9 @@ export interface InputsOptions extends ReaderOptions {
   readonly filter: InputFilter;
   /** The lines of lists end with NUL (--null). */
   readonly isNull: boolean;
+  /**
+   * The job's `--makes` declarations. Files that match them are outputs, so the scan skips them.
+   */
   readonly declared?: Declarations | undefined;
 }
 
@@ -109,6 +112,7 @@ export class Inputs {
    * reports, and whether it reads the input lists.
    */
   private share = { rank: 0, size: 1 };
+  /** The names of the rejected inputs that this master has already reported. */
   private readonly refused = new Set<string>();
   private firstListing: FirstListing | undefined;
   private hasRemarked = false;
@@ -142,6 +146,11 @@ export class Inputs {
     }
   }
 
+  /**
+   * Returns a fingerprint of the input sources and options, which is equal on masters that would
+   * find the same inputs. Returns null if that cannot be known, as with standard input or
+   * `--watch`.
+   */
   sources(): string | null {
     const { sources, watch, filter, isNull } = this.options;
     const originals = sources.filter((source) => !('copy' in source));
@@ -166,6 +175,10 @@ export class Inputs {
     return this.directories.length === 0 && this.lists.isEmpty;
   }
 
+  /**
+   * Finds the item's file, in the job's input store or in its original place, and verifies its
+   * content.
+   */
   async open(item: OpenedItem): Promise<OpenedContent> {
     const { id, name, stored, origin } = item;
     if (name === null || stored === true) return this.store.open(id, name);
@@ -264,11 +277,14 @@ export class Inputs {
     }
     const scan = { share, seen: new Set<string>(), order: new InputOrder(share) };
     if (this.directories.length > 0) yield* this.scanDirectories(scan);
+    // Root reads the input lists. In a full scan, the other masters that have a share read them
+    // too, to help with hashing large files (lists/list-inputs.ts).
     const isDivided = share.size > 1 && share.only === undefined;
     if ((share.rank === 0 && this.share.rank === 0) || (isDivided && share.rank < share.size))
       yield* this.lists.scan({ ...scan, isDivided });
   }
 
+  /** Lists the input directories again, and describes the files that the first scan did not see. */
   async findAppeared(): Promise<AppearedFiles | null> {
     return this.firstListing?.appearedIn((await this.listDirectories()).inputs) ?? null;
   }
@@ -331,6 +347,10 @@ export class Inputs {
     return declared ? new MadeFiles(declared, { directories, roots, rows, isWatched }) : null;
   }
 
+  /**
+   * Reads the inputs in this master's share. A file that is missing gets a second read at the end,
+   * unless a new listing confirms that it was removed.
+   */
   private async *readFiles(
     inputs: readonly ListedInput[],
     scan: ListScan,
@@ -349,6 +369,8 @@ export class Inputs {
     const { bytesRead } = this.reader.identifier;
     yield* readConcurrently(this.ownAmong(inputs, scan), { read, isLong, bytesRead });
     if (share.signal?.aborted === true) return;
+    // Report each missing file a second time. The masters' listings then differ, which shows that
+    // the directory changed during the scan.
     for (const { input } of absent) share.listed?.(listedAs(input));
     const still = new Set(await stillListed(absent.map(({ input }) => input)));
     for (const { input, numbering } of absent)
@@ -360,6 +382,10 @@ export class Inputs {
         );
   }
 
+  /**
+   * Yields the inputs in this master's share. The other inputs are numbered and passed to
+   * `share.listed` too, so that all masters arrive at the same numbers and can compare listings.
+   */
   private async *ownAmong(
     inputs: readonly ListedInput[],
     { share, seen, order }: ListScan,
@@ -422,6 +448,7 @@ export class Inputs {
     return paths.find((path) => this.roots.originOf(path) === origin) ?? paths[0] ?? name;
   }
 
+  /** Returns the paths at which the named input may be on this host, most likely first. */
   private pathsOf(name: string): string[] {
     if (name.startsWith('/') && !this.lists.isEmpty) return [name];
     const source = this.directories.find(({ prefix = '' }) => name.startsWith(prefix));
@@ -442,6 +469,7 @@ export class Inputs {
     );
   }
 
+  /** Prints the remarks, unless an earlier call has already printed some. */
   private reportOnce(remarks: readonly string[]): void {
     if (this.hasRemarked) return;
     this.hasRemarked = remarks.length > 0;

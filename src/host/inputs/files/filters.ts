@@ -27,6 +27,7 @@ export const inputFilterOf = ({
 }: Partial<InputFilter>): InputFilter => ({ include, exclude });
 
 interface Pattern {
+  /** The option and its pattern, as shown in messages. */
   readonly flag: string;
   readonly matches: (name: string) => boolean;
   hasMatched: boolean;

@@ -52,6 +52,7 @@ export interface InputFile {
   readonly name: string;
   readonly origin?: string | undefined;
   readonly path: string | Buffer;
+  /** Receives the file's stat result when the file is opened. */
   readonly onStatus?: ContentOptions['onStatus'];
 }
 
@@ -105,6 +106,7 @@ export class ContentIdentifier {
   /** Aborted when the master stops starting commands. */
   signal: AbortSignal | undefined;
   private readonly options: IdentifierOptions;
+  /** Holds the information about the job, which is filled in after this object is created. */
   private readonly entered: { readonly job: EnteredJob };
   private readonly clocks: FileClocks;
   private readonly progress: ReadingProgress;
@@ -118,7 +120,10 @@ export class ContentIdentifier {
     this.progress = new ReadingProgress(options.progress ?? (() => undefined));
   }
 
-  /** Identifies the content of a file that a scan has found. */
+  /**
+   * Identifies the content of a file that a scan has found. If `copying` is given, the file is also
+   * copied into the job's input store.
+   */
   async identify(file: InputFile, copying?: Copying): Promise<Identified> {
     if (this.scannedFiles++ >= (this.options.readFilesMax ?? Infinity)) return this.unread(file);
     const status = await this.statusOrContent(file, copying);
@@ -131,6 +136,7 @@ export class ContentIdentifier {
       return this.read(file, status, copying && ((options) => copying.add({ ...options, isNew })));
     };
     if (status.bytes < SLOW_READ_BYTES) return identify();
+    // Read large files one at a time, but release the queue if this read stalls.
     return new Promise((resolve) => {
       void this.slowReads.run(() => {
         const found = identify();
@@ -143,7 +149,10 @@ export class ContentIdentifier {
   /** The total bytes read from large files, which is used to detect stalls. */
   readonly bytesRead = (): number => this.progress.totalBytes;
 
-  /** Identifies the current content of an item's file. */
+  /**
+   * Identifies the current content of an item's file. `isScanned` is true if this run has input
+   * options, so that its own scan has examined the file.
+   */
   async verify(file: InputFile, item: OpenedItem, isScanned: boolean): Promise<Identified> {
     const status = await this.statusOrContent(file);
     if (status.kind !== 'status') return status;
@@ -168,6 +177,10 @@ export class ContentIdentifier {
     return { kind: 'content', sha256, bytes: status.bytes, unhashed: true };
   }
 
+  /**
+   * Identifies a file of up to BLOCK_BYTES at once, by hashing or copying it. For a larger file,
+   * returns only its status, so that the caller can decide whether to read it.
+   */
   private async statusOrContent(
     { path, onStatus }: InputFile,
     copying?: Copying,
@@ -192,6 +205,7 @@ export class ContentIdentifier {
     return isBlock && copying !== undefined ? copying.add({}) : status;
   }
 
+  /** The string by which the job knows the file: its origin, or its name in storage format 2. */
   private identityOf({ name, origin = name }: InputFile): string {
     return this.entered.job.byName ? name : origin;
   }
@@ -212,6 +226,7 @@ export class ContentIdentifier {
     const identity = this.identityOf(file);
     const isHashed = ({ id }: KnownVersion): boolean => !isUnhashedContent(identity, id);
     const hashed = versions.filter(isHashed);
+    // The job has never hashed this file, so its size and time may be enough to identify it.
     if (hashed.length === 0) {
       const unhashed = unhashedContent(identity, status);
       const finished =
@@ -226,6 +241,8 @@ export class ContentIdentifier {
       version = unchangedAmong(this.versionsOf(file, status).filter(isHashed));
     }
     if (version === null) return null;
+    // An item that has yet to run needs its stored copy. If that is missing, read the file to make
+    // one.
     const lacksCopy = !version.isFinished && (await copying?.exists(version.id)) === false;
     return lacksCopy ? null : recalled(version, status);
   }
@@ -241,6 +258,10 @@ export class ContentIdentifier {
     return unchangedAmong(this.entered.job.files?.versionsOf(this.identityOf(file), now) ?? []);
   }
 
+  /**
+   * Whether the file may be identified by its size and time alone: it is very large, and its digest
+   * is needed neither by the command nor to recognize duplicates.
+   */
   private mayStayUnread({ name }: InputFile, { bytes }: FileStatus): boolean {
     const { needsDigest = false, hashedBytesMax = HASHED_BYTES_MAX } = this.options;
     const isByContent = this.entered.job.isNamed === false || isOncePerContent(name);

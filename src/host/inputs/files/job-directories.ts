@@ -32,6 +32,7 @@ const MARK_BYTES_MAX = Math.max(...[...MARKS].map((mark) => mark.length));
  * A JSON record begins with the name of its schema, so reading this much is enough to recognize it.
  */
 const HEAD_BYTES = 4096;
+/** Results are spread over subdirectories named after the first two digits of their keys. */
 const FANOUT_NAME = /^[0-9a-f]{2}$/;
 const RESULT = /^[0-9a-f]{64}\.json$/;
 

@@ -52,14 +52,20 @@ export interface MadeFilesOptions {
 export class MadeFiles {
   private readonly options: MadeFilesOptions;
   private readonly expand: DeclaredPaths;
+  /** Matches the origins of the outputs of any possible input. Null if no template qualifies. */
   private readonly pattern: RegExp | null;
+  /** The templates, such as `{.}`, that would match every file and so are left out of `pattern`. */
   private readonly fittingAll = new Set<string>();
 
-  /** `options.roots.ready()` must have resolved. Throws E_USAGE. */
+  /**
+   * `options.roots.ready()` must have resolved. Under `--watch`, throws E_USAGE if a template would
+   * match every file.
+   */
   constructor(declared: Declarations, options: MadeFilesOptions) {
     const { directories, roots, isWatched } = options;
     this.options = options;
     this.expand = declaredPathsOf(sourceOf(declared));
+    // The origin of each input directory, with a trailing slash.
     const tops = directories.map(({ path }) => roots.originBelow(path, STEM).slice(0, -1));
     const patterns = new Set<string>();
     for (const { path, prefix = '' } of directories) {

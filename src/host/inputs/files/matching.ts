@@ -18,7 +18,11 @@ import { isWithinDirectory, Origins } from './origins.ts';
 
 export type Root = Sources['roots'][number];
 
-/** `path` is absolute and has no symbolic links. */
+/**
+ * A directory that the command line names. `kind` is 'directory' for an input directory, and 'base'
+ * for one that the paths in an input list are relative to. `path` is absolute and has no symbolic
+ * links.
+ */
 export type NamedDirectory = Pick<Root, 'kind' | 'path'>;
 
 export interface RootMatch {
@@ -32,6 +36,7 @@ export interface RootMatch {
 interface MatchContext {
   /** The output directory, without symbolic links. */
   readonly output: string;
+  /** The number of this run's selection. Each root records the last selection that used it. */
   readonly selection: number;
   /**
    * True for `flockstep add`. Rule 3 is then skipped, because a root that is missing on this host
@@ -74,6 +79,7 @@ class Matching {
   private readonly origins = new Origins();
   /** The paths of the roots on this host. A root that has disappeared has no entry. */
   private readonly paths = new Map<Root, string>();
+  /** The roots that have been matched, each with its directory from the command line. */
   private readonly named = new Map<Root, NamedDirectory>();
   private readonly moved = new Set<Root>();
   private readonly added: Root[] = [];
@@ -86,6 +92,7 @@ class Matching {
   }
 
   run(): RootMatch {
+    // Apply rules 1 and 2.
     this.take((root, { path }) => this.besideOutput(root) === path);
     this.take((root, { path }) => root.path === path);
     const statuses = new Map<string, BigIntStats | null>();
@@ -94,6 +101,8 @@ class Matching {
       return statuses.get(path) ?? null;
     };
     this.take((root, { path }) => isSameDirectory(status(root.path), status(path)));
+    // Locate the roots that the command line does not name. Any that cannot be found have
+    // disappeared.
     for (const root of this.known.filter((each) => !this.named.has(each))) {
       const candidates = [this.besideOutput(root), root.path].filter(
         (each) => status(each) !== null,
@@ -104,6 +113,7 @@ class Matching {
       this.origins.place({ origin: root.origin, path, isOwn: false });
     }
     for (const [root, directory] of this.named) this.name(root, directory);
+    // Apply rules 3 and 4.
     for (const directory of this.unmatched) {
       const gone = this.context.isAddition === true ? undefined : this.goneRootFor(directory);
       if (gone !== undefined) this.moved.add(gone);
@@ -112,6 +122,10 @@ class Matching {
     return this.result();
   }
 
+  /**
+   * Resolves the root's recorded relative path against the current output directory. The root with
+   * the empty origin is always `/`.
+   */
   private besideOutput(root: Root): string {
     return root.origin === '' ? '/' : resolve(this.context.output, root.relative);
   }
@@ -141,6 +155,7 @@ class Matching {
     );
   }
 
+  /** Pairs each unmatched directory with the first unmatched root for which `matches` is true. */
   private take(matches: (root: Root, directory: NamedDirectory) => boolean): void {
     this.unmatched = this.unmatched.filter((directory) => {
       const root = this.known.find((each) => !this.named.has(each) && matches(each, directory));
@@ -165,6 +180,11 @@ class Matching {
     return root.selection < this.context.selection;
   }
 
+  /**
+   * Applies rule 3: returns the root that has disappeared and probably moved to this directory, if
+   * any. A root from the previous run is not chosen if another directory has its base name, because
+   * that directory is the better match.
+   */
   private goneRootFor({ kind, path }: NamedDirectory): Root | undefined {
     // A directory that overlaps an existing input root is not treated as a moved root, because its
     // files already have origins.
@@ -190,6 +210,7 @@ class Matching {
     );
   }
 
+  /** Returns the root that already has the origin of this directory, or else adds a new one. */
   private rootFor({ kind, path }: NamedDirectory): Root {
     const roots = [...this.known, ...this.added];
     const origin = this.origins.originOf(path) ?? freeOrigin(basename(path), roots);

@@ -70,6 +70,9 @@ export class MultipliedFiles {
   private readonly inputs: Inputs;
   private readonly values: Values;
   private readonly names: ItemNames | null;
+  /**
+   * The combinations of `:::` values, each as the input that it would be in a job without files.
+   */
   private rows: readonly FoundInput[] = [];
   private isRoot = false;
   /**
@@ -110,6 +113,8 @@ export class MultipliedFiles {
     if (hasValues && (share.rank === 0 || this.inputs.isWatched))
       this.rows = await this.values.rows(share, catalog);
     this.inputs.rows = this.rows.map(({ parameters }) => valuesOf(parameters));
+    // The `only` filter selects items, but the scan reads files. A file is read if any of its items
+    // passes, and `wanted` records which ones did, by the file's origin and then by row.
     const wanted = new Map<string, boolean[]>();
     const anyWanted = (name: string, origin = name): boolean => {
       const items = this.rows.map((row) => this.identityOf(name, origin, row));
@@ -117,6 +122,7 @@ export class MultipliedFiles {
       if (flags.includes(true)) wanted.set(origin, flags);
       return flags.includes(true);
     };
+    // With a size of 1, rank 0 scans every file and rank 1 scans none.
     const whole: ScanShare = {
       ...common,
       ...(only && { only: anyWanted }),

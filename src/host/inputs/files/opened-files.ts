@@ -25,6 +25,7 @@ interface Checked {
   readonly sha256: string | null;
   /** Aborts a long rehash, in which case the decision is based on the stat result alone. */
   readonly signal: AbortSignal | undefined;
+  /** When the content was verified, by the monotonic clock. -Infinity forces a recheck. */
   readonly atMs: number;
 }
 

@@ -20,6 +20,7 @@ export interface Numbering {
 export class InputOrder {
   /** True if the scan skips some inputs, and therefore cannot count list positions. */
   private readonly isFiltered: boolean;
+  /** The inputs that the job had before this scan. */
   private readonly known: NonNullable<ScanShare['known']>;
   private listed = 0;
   private later = 0;
@@ -49,6 +50,10 @@ export class InputOrder {
   }
 }
 
+/**
+ * Converts a numbering to the fields of a `FoundInput`. `values` are the item's other columns. The
+ * position is omitted if it equals the number.
+ */
 export const numberingFields = (
   { number, position }: Numbering,
   values: readonly Parameters[number][] = [],

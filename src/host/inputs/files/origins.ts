@@ -89,6 +89,10 @@ export class Origins {
     return null;
   }
 
+  /**
+   * Adjusts the origin of a file under `root`. If `origin` falls under an inner root that has moved
+   * away, inserts a `.` segment after that root's origin, so that it cannot refer to a moved file.
+   */
   private besideMoved(root: PlacedRoot, origin: string): string {
     const moved = this.rootOf(origin);
     if (moved === null || moved.origin.length <= root.origin.length) return origin;

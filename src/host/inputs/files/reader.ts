@@ -83,12 +83,14 @@ export const isDirectoryItem = (
 };
 
 export class InputReader {
+  /** Runs a step, and retries it if its file operations fail transiently. Each scan sets this. */
   persist: NonNullable<ScanShare['persist']> = (step) => step();
   private hasExhaustedRetries = false;
   private readonly options: ReaderOptions;
   private readonly store: InputStore;
   readonly roots: InputRoots;
   readonly identifier: ContentIdentifier;
+  /** The device of the coordination directory, which every master can see. */
   private device: bigint | undefined;
   private hasRemarked = false;
 
@@ -189,6 +191,10 @@ export class InputReader {
     return isOfJob;
   }
 
+  /**
+   * Whether the other masters can be expected to see the file. Warns the user the first time that
+   * they cannot.
+   */
   private async isSeenByOthers(path: string): Promise<boolean> {
     if (this.options.isLocal || (await this.isOnSharedDevice(path))) return true;
     if (!this.hasRemarked) this.options.remark(COPIED);

@@ -28,6 +28,9 @@ export class Rechecks<T extends { readonly name: string }> {
     this.others.delete(name);
   }
 
+  /**
+   * Returns the files to recheck in this poll, and advances the rotation through the older ones.
+   */
   due(): T[] {
     const files = [...this.newest.values()];
     for (let count = 0; count < OTHERS_PER_POLL; count++) {

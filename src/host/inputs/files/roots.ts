@@ -35,6 +35,7 @@ const textOf = (path: string | Buffer): string =>
   typeof path === 'string' ? path : fileName(path).text;
 
 export class InputRoots {
+  /** Holds default values until the master has joined the job. */
   job: EnteredJob = { selection: 0, byName: false };
   private readonly options: RootsOptions;
   private readonly bases = new Set<string>();
@@ -113,6 +114,7 @@ export class InputRoots {
     ];
     const { isAddition = false } = this.options;
     const context = { output: this.real(output), selection: this.job.selection, isAddition };
+    // The catalog may call the function more than once. The last match is the one that counts.
     const tried: RootMatch[] = [];
     await catalog.update((known) => {
       const match = matchRoots(known.roots, named, context);

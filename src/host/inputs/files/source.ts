@@ -17,6 +17,10 @@ interface Named {
   readonly prefix?: string;
 }
 
+/**
+ * One `--input` argument. If `copy` is set, the list is read from that saved copy instead of its
+ * original source. 'none' means that there is no input.
+ */
 export type InputSource =
   | ({ readonly kind: 'directory' } & Named)
   /** One path per line, relative to the list's own directory or to the working directory. */

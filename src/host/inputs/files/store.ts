@@ -43,7 +43,7 @@ export class InputStore {
   /**
    * Durably copies a file under the digest of the copied bytes. If `name` is given, the copy keeps
    * that file name in a directory of its own, because a command may depend on the name or write
-   * beside the file.
+   * beside the file. `isNew` skips the check for an existing copy.
    */
   async add(
     source: string | Buffer,

@@ -23,6 +23,10 @@ export interface WatchedInput extends ListedInput {
    * Call this after reading the file. False means that it has changed and will be reported again.
    */
   readonly isUnchanged: () => Promise<boolean>;
+  /**
+   * When the file last changed, and whether it was reported before with other content. Empty for an
+   * entry of a fuzzer's queue, which is identified by its content alone.
+   */
   readonly version: Pick<FoundInput, 'watchedNs' | 'isRewritten'>;
 }
 

@@ -93,6 +93,7 @@ const isUnmarked = (text: Buffer, nulAt: 0 | 1): boolean => {
     nuls += 1;
     hasEnd ||= head[at + 1 - nulAt] === LF;
   }
+  // More than half of the two-byte units must contain a NUL.
   return hasEnd && 4 * nuls > head.length;
 };
 

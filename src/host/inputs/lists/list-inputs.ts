@@ -53,6 +53,7 @@ interface Entry {
   readonly numbering: Numbering;
 }
 
+/** The directories against which a list's relative paths are resolved. */
 type Bases = ReturnType<typeof basesOf>;
 type SourceScan = ListScan & { readonly source: ListSource; readonly bases: Bases };
 
@@ -187,6 +188,11 @@ export class ListedInputs {
     return false;
   }
 
+  /**
+   * Reads the first existing file that the line may name, or rejects the line if there is none.
+   * Returns null if the line is skipped, because it names a duplicate, a filtered-out file or a
+   * job's directory.
+   */
   private async readLine(
     { line, name: written, numbering }: Entry,
     about: SourceScan,

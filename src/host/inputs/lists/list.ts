@@ -106,6 +106,7 @@ function* spellingsOf({ bytes, hasReturn }: PathListLine): Generator<string> {
 export const isBlank = ({ bytes }: PathListLine): boolean =>
   bytes.every((byte) => byte === 32 || (byte >= 9 && byte <= 13));
 
+/** Yields the files that a line may name, in the order in which they are tried. */
 export function* candidatesOf(
   line: PathListLine,
   bases: readonly Base[],

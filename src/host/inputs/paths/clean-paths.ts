@@ -150,12 +150,14 @@ export const findCleanConflict = async (
     const { target = null, way = [] } = (await locationOf(protectedPath)) ?? {};
     if (protectedPath.isWhole === true && isAtOrBelow(place, target ?? protectedPath.path))
       return `--clean would remove ${path} from ${protectedPath.path}, ${protectedPath.what}`;
+    // Removing a directory or link on the way to a protected path would make it unreachable too.
     if (way.includes(place) || (target !== null && isAtOrBelow(target, place)))
       return `--clean would remove ${protectedPath.path}, ${protectedPath.what}`;
   }
   if ([...tree.files.keys(), ...tree.directories.keys()].some((name) => marksJob(basename(name))))
     return `--clean would remove the job in ${path}`;
   const isCreated = origin === 'created';
+  // The remaining checks protect files that this job did not write, and there are none.
   if (isCreated && foreignIn(old).length === 0) return null;
   if (old.lacksValues === true && origin === 'foreign')
     return `--clean: an empty value turns ${template} into ${path}, which this job did not create`;

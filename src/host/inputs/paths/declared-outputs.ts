@@ -46,9 +46,11 @@ interface Examined {
    * another.
    */
   readonly outputs: readonly OldOutput[];
+  /** A warning that one of the paths holds another item's result, which may be overwritten. */
   readonly notice?: string | undefined;
 }
 
+/** Returns a `catch` handler that turns a file system error into a message for the user. */
 const whyNot =
   (what: string, path: string) =>
   (error: unknown): string => {

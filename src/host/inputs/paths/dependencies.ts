@@ -65,6 +65,10 @@ interface Watched {
    * along with the programs, so that a change to them is detected in the same way.
    */
   readonly constants?: readonly Program[];
+  /**
+   * Builds the function that extracts the paths from an item's command. `namesFile` tells it
+   * whether a value is an existing path. By default, no paths are tracked.
+   */
   readonly fileWords?: (namesFile: NamesFile) => FileWords;
 }
 

@@ -38,6 +38,10 @@ const kindOfState = ({ status, listing, isOfJob }: PathState): PathKind => {
   return isOfJob === true ? 'job-directory' : 'directory';
 };
 
+/**
+ * `kind` is null if the word is probably not a path. `similar` lists related files that the command
+ * may read although it does not name them.
+ */
 type Finding = Pick<FoundPath, 'kind' | 'similar'>;
 
 class PathFinder {
@@ -88,7 +92,10 @@ class PathFinder {
   }
 }
 
-/** `programFiles` maps each word that names a program to its file. */
+/**
+ * Returns each distinct path that the items' commands name, with its kind. `programFiles` maps each
+ * word that names a program to its file.
+ */
 export const findPaths = async (
   items: readonly ItemValues[],
   wordsOf: FileWords,

@@ -53,8 +53,13 @@ export const mirrorDirectory = async (path: string, original: BigIntStats): Prom
   await copyOwner(bytesOfText(path), original);
 };
 
+/** Whether a file or directory that already exists at a candidate backup path can be reused. */
 type Fits = (candidate: string, status: BigIntStats) => Promise<boolean> | boolean;
 
+/**
+ * Tries the backup names for `base` in order, starting at number `count`, and returns the first
+ * that is free or reusable. Number 0 is `base` itself, and number 1 is `base.yours`.
+ */
 const firstName = async (base: string, count: number, fits: Fits): Promise<string> => {
   const candidate = count === 0 ? base : yoursName(base, count);
   const status = await freshLstat(candidate);
@@ -62,6 +67,10 @@ const firstName = async (base: string, count: number, fits: Fits): Promise<strin
   return isGood ? candidate : firstName(base, count + 1, fits);
 };
 
+/**
+ * Returns the directory for the backups from the subdirectory `name` of `path` ('.' for `path`
+ * itself).
+ */
 const directoryNameOf = async (path: string, name: string): Promise<string> => {
   const fits: Fits = (candidate, status) =>
     status.isDirectory() &&
@@ -74,8 +83,8 @@ const directoryNameOf = async (path: string, name: string): Promise<string> => {
 };
 
 /**
- * Returns the backup path for the file `name` under `path`: the first candidate that either does
- * not exist yet, or holds a file for which `fits` returns true.
+ * Returns the backup path for the file `name` under `path` ('.' for `path` itself): the first
+ * candidate that either does not exist yet, or holds a file for which `fits` returns true.
  */
 export const findBackupPath = async (
   path: string,

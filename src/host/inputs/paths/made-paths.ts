@@ -63,6 +63,10 @@ const takeSnapshot = async (path: string): Promise<PathSnapshot | null> => {
   return state && { ...state, link: link ?? state.status };
 };
 
+/**
+ * Collects all the stat results of a snapshot. The path itself is under '.', and its lstat result
+ * under '..', two keys that no entry of the listing can have.
+ */
 const statusesOf = ({ link, status, listing }: PathSnapshot): Map<string, BigIntStats> =>
   new Map([['.', status], ['..', link], ...(listing ?? [])]);
 
@@ -104,6 +108,8 @@ const prepare = async ({ path, kind }: DeclaredPath): Promise<PathSnapshot | nul
     if ((await cachedStatusAsync(parent))?.isDirectory() !== true) await makeInputDirectory(parent);
     return null;
   }
+  // Cache the digest of the file's beginning now, so that `leftoverIn` can later tell whether the
+  // command appended to it.
   if (before.status.isFile()) await headDigestOf(path, before.status);
   // Wait for the file system's clock to tick, or the command's write might leave the timestamps
   // unchanged.
@@ -180,9 +186,15 @@ export interface Preparation {
   readonly isForeign: (path: string) => boolean;
   /** The size of the file that the last attempt left at the path. */
   readonly lastBytes: (path: string) => number | undefined;
+  /** The item's name, for the `--only` option that a warning may suggest. */
   readonly name: string | null | undefined;
 }
 
+/**
+ * Checks the declared paths after the command has succeeded, and returns either their records or
+ * the reason why the item fails. `isAtLimit` is true if the command was terminated at a time or
+ * memory limit, in which case a missing path is not a failure.
+ */
 const findMade = async (
   paths: readonly DeclaredPath[],
   before: readonly (PathSnapshot | null)[],
@@ -190,6 +202,7 @@ const findMade = async (
 ): Promise<Made> => {
   const { workdir, read, isAtLimit } = preparation;
   const made: MadePath[] = [];
+  // Messages suggest `--clean` only if every path is derived from the item through a placeholder.
   const mayClean = paths.every(({ kind, isFixed }) => kind !== 'common' && isFixed !== true);
   let notice: string | undefined;
   for (const [at, declared] of paths.entries()) {
@@ -262,6 +275,11 @@ const isWrittenSince = async (
   );
 };
 
+/**
+ * Checks whether a declared path is still as its attempt left it. Returns 'missing' or 'changed',
+ * or null if it is intact. If `since` is given, only a modification after that point counts as a
+ * change.
+ */
 export const faultOfMade: CheckDeclaredPath = async ({ name: path, file, directory }, since) => {
   const bytes = bytesOfText(path);
   // If only the existence of the path was recorded, a stat suffices, which saves opening the file.

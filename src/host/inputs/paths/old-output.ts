@@ -32,7 +32,14 @@ export interface OldOutput {
    * are the files at its target.
    */
   readonly tree: Tree;
+  /** The files in `tree` that belong to the job. */
   readonly own: FileList;
+  /**
+   * Who created the path (unrelated to the origin of an input file):
+   * - 'created': an attempt of this job, or the path holds no files.
+   * - 'foreign': someone else, before the job first used it.
+   * - 'unknown': the job adopted the path with `--touch`, or used it without leaving a record.
+   */
   readonly origin: NonNullable<DeclaredOutput['origin']>;
   /**
    * The job's record of the files that it wrote here. Undefined if there is none, and null if it is
@@ -94,7 +101,10 @@ export const examineOutput = async (
   return { ...old, origin: originOf(old, jobStartMs) };
 };
 
-/** The files that `--clean` must not delete. */
+/**
+ * The files that `--clean` must not delete: the user's files, and those that a command overwrote
+ * without a backup.
+ */
 export const foreignIn = ({ tree, own }: OldOutput): string[] =>
   [...tree.files.keys()].filter((name) => !isDeletable(own, name));
 

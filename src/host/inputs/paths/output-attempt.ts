@@ -62,6 +62,8 @@ const clean = async (
   const top = tree.directories.get('.') ?? tree.files.get('.');
   if (top?.isDirectory() === true) await makeAccessible(bytesOfText(path), top);
   const root = top && (await moveAside(path, path));
+  // If the attempt is no longer wanted, what was just moved may be the output of the next lease
+  // holder. Put it back, unless something else has taken its place.
   if (root !== undefined && !(await isWanted()) && (await freshLstat(path)) === null) {
     await renameWithRetry(bytesOfText(root), bytesOfText(path));
     return false;

@@ -29,6 +29,11 @@ const timesAt = async (path: string): Promise<FileTimes | null> => {
   return status && fileTimesOf(status);
 };
 
+/**
+ * Returns a test for whether a file changed between the last attempt of earlier runs and the start
+ * of this run. `logs` is the directory of the masters' logs. `run` is a file whose modification
+ * time marks the start of this run; if it is null, the period has no end.
+ */
 const periodOf = async ({ logs, run }: TimeMarks): Promise<IsBetweenRuns> => {
   const untilMs = run === null ? Infinity : ((await timesAt(run))?.modifiedMs ?? 0);
   const names = await listEntryNames(logs).catch(onFailure([]));

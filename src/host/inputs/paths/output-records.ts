@@ -75,9 +75,14 @@ const timeIn = async (directory: string): Promise<number | null> => {
 };
 
 export class OutputRecords {
+  /** Tracks the paths that have temporary backups (saved-files.ts). */
   readonly saved: SavedPaths;
   private readonly directory: string;
   private readonly epoch: string;
+  /**
+   * Together with `attempts`, makes each record unique, so that an attempt can tell whether another
+   * has replaced its record.
+   */
   private readonly writer = randomBytes(16).toString('hex');
   private attempts = 0;
   /** The `end` calls that are still in progress, by path. */

@@ -52,7 +52,8 @@ const matches = async (entry: ListedFile, path: string, status: BigIntStats): Pr
 
 /**
  * Derives the list of the job's files from a record in the old format (version 1). That format has
- * a single digest for the whole path, so either all the files match or none does.
+ * a single digest for the whole path, so either all the files match or none does. `found` is
+ * 'foreign' if the path also held a user's files, and `left` describes the path after the command.
  */
 const listOfVersion1 = async (
   { found, left }: DeclaredOutput,
@@ -72,6 +73,10 @@ const listOfVersion1 = async (
     .map(([name, status]) => entryOf(name, status));
 };
 
+/**
+ * Returns the files in `tree` that `record` lists and that have not changed since. `jobStartMs`
+ * matters only for a record in the old format.
+ */
 export const findJobFiles = async (
   tree: Tree,
   record: DeclaredOutput | null,
@@ -88,7 +93,10 @@ export const findJobFiles = async (
   return own;
 };
 
-/** Whether `--clean` may delete the file. */
+/**
+ * Whether `--clean` may delete the file: it belongs to the job, and did not overwrite a user's file
+ * that had no backup.
+ */
 export const isDeletable = (own: FileList, name: string): boolean =>
   own.has(name) && own.get(name)?.overwrote !== true;
 
@@ -98,6 +106,7 @@ export const isUnwritten = (before: BigIntStats | undefined, now: BigIntStats): 
 /** The state of a path when its command started. */
 interface Start {
   readonly before: Tree;
+  /** The files in `before` that belonged to the job. */
   readonly own: FileList;
   /** The names of the files that were backed up. */
   readonly saved: ReadonlySet<string>;

@@ -19,6 +19,7 @@ interface Owner {
 export class PathOwners {
   private readonly expand: ReturnType<typeof declaredOfItems>;
   private readonly isWatched: boolean;
+  /** The item that has declared each absolute path. */
   private readonly owners = new Map<string, Owner>();
   /** For each directory above a declared path, the first item that writes below it. */
   private readonly above = new Map<string, Owner>();
@@ -49,6 +50,7 @@ export class PathOwners {
     share: ScanShare,
     scan: (share: ScanShare) => AsyncIterable<ScanEntry>,
   ): AsyncIterable<ScanEntry> {
+    // With a size of 1, rank 0 scans every input and rank 1 scans none.
     const whole: ScanShare = {
       ...share,
       // This is a getter because, under `--watch`, this master's rank can change between one poll

@@ -86,6 +86,7 @@ const outputEntries = ({ name, outputs, except }: NamedPath): ComparedPath[] =>
  */
 export class FileFinder {
   private readonly clocks = new FileClocks();
+  /** A summary of the working directory's last stat result, to detect that it has changed. */
   private stamp = '';
   private readonly checks = new Batcher(() => this.checkDirectory());
   /**
@@ -178,8 +179,15 @@ export class PathRecorder {
     };
   }
 
+  /**
+   * Takes the initial snapshot of one path, and returns the functions that complete its entries. A
+   * path has a `place` (the column or command position that it comes from) only if it depends on
+   * the item. An entry's `during` says whether the command created or changed the path.
+   */
   private async watch(path: NamedPath): Promise<FilesOfCommand> {
     const { name, place, outputs } = path;
+    // Other commands may name the path too if it is the same for all items, or has been seen
+    // before.
     const isShared = place === undefined || this.snapshots.has(name);
     const before = await this.snapshot(path);
     const ownFiles =
@@ -187,6 +195,7 @@ export class PathRecorder {
         ? []
         : withoutCopies(filesExcept(before.listing, outputs));
     const files = ownFiles.length > OWN_FILES_MAX ? [] : ownFiles;
+    // Cache the digests of the files' beginnings before the command can overwrite them.
     if (before?.status.isFile() === true) await headDigestOf(name, before.status);
     await Promise.all(files.map(([below, status]) => headDigestOf(`${name}/${below}`, status)));
     let atEnd: Snapshot | undefined;
@@ -276,6 +285,8 @@ export class PathRecorder {
       (change === 'touched' && head !== (await headDigestOf(name, after)))
     )
       return { ...entry, during, file: stampOf(after) };
+    // The inode key includes the ctime, and a match lets later runs skip reading the file. Record
+    // it only if the timestamp is old enough that any further write would change it.
     const isSettled = this.clocks.waitMs(fileStatusOf(before)) === 0;
     const inode = isSettled ? { inode: keyAcrossMounts(after) } : {};
     return {

@@ -70,7 +70,9 @@ export type StatusListing = ReadonlyMap<string, BigIntStats>;
 
 export interface PathState {
   readonly status: BigIntStats;
-  /** Present only for a directory. Null if it has too many entries. */
+  /**
+   * Present only for a directory that is not public, as /tmp is. Null if it has too many entries.
+   */
   readonly listing?: StatusListing | null;
   /**
    * Patterns for the command's own output files, which were left out of the listing. `excepted` has
@@ -84,6 +86,7 @@ export interface PathState {
 
 /** Selects the entries that a listing includes. */
 export interface ListingScope {
+  /** Whether to descend into the subdirectory with this relative path. Default: always. */
   readonly enters?: (below: string) => boolean;
   /** Entries that match these patterns are neither examined nor counted. */
   readonly except?: readonly OutputPattern[] | undefined;
@@ -180,6 +183,11 @@ export const headDigestOf = (path: string, status: BigIntStats): Promise<string 
 
 type FileRecord = NonNullable<ComparedPath['file']>;
 
+/**
+ * Whether a file differs from its record. Size and modification time normally decide. The digest of
+ * the file's beginning overrides them in two cases: they match but the inode or ctime does not, or
+ * the file is so small that the digest covers all of it.
+ */
 export const fileDiffers = async (
   path: string,
   file: FileRecord,
@@ -216,6 +224,10 @@ export const digestsOfAll = (files: Files): Digests =>
     ? {}
     : { digest: digestOf(files, MICROSECOND_NS), coarse: digestOf(files, SECOND_NS) };
 
+/**
+ * Whether exactly these files match the digests. The coarse digest is accepted only if all
+ * timestamps are whole seconds, which suggests that a copy truncated them.
+ */
 export const fitsDigests = (files: Files, { digest, coarse }: Digests): boolean => {
   const isCut = files.every(
     ([, status]) => status.isDirectory() || modifiedNsOf(status) % SECOND_NS === 0n,
@@ -260,7 +272,9 @@ export class PathComparison {
   private readonly pathOf: (name: string) => string;
   /** A cache, because many items may name the same file. */
   private readonly states = new BoundedMap<Promise<PathState | null>>(NAMES_REMEMBERED);
+  /** Caches whether a listing matches a recorded digest, because many results share both. */
   private readonly digests = new WeakMap<StatusListing, Map<string, boolean>>();
+  /** The recorded paths that `differing` found deleted, but did not count as changes. */
   private readonly gone = new WeakSet<ComparedPath>();
 
   constructor(pathOf: (name: string) => string = (name) => name) {
@@ -284,6 +298,8 @@ export class PathComparison {
     const listed = new Map<string, BigIntStats | null>();
     for (const path of paths) {
       const { name, during, place, file, directory, isOfEarlierRelease } = path;
+      // Skip what cannot be compared: the command's own output, a directory recorded without a
+      // listing, and a directory that all items share and that changed while the command ran.
       if (during === 'created' || directory?.unlisted === true) continue;
       if (directory !== undefined && during === 'changed' && place === undefined) continue;
       const isListed = directory === undefined && listed.has(name);

@@ -41,6 +41,11 @@ const statusAt = (path: Buffer, last: BigIntStats | null): Promise<BigIntStats |
     return isAbsent(error) ? null : last;
   });
 
+/**
+ * Hashes a program, whose stat result was `status`. Returns ABSENT_PROGRAM for an empty path (not
+ * found in PATH), null if the file is unreadable, and CHANGED_PROGRAM_DIGEST if it vanished or
+ * changed during the read.
+ */
 const digestOf = async (path: Buffer, status: BigIntStats | null): Promise<string | null> => {
   if (path.length === 0) return ABSENT_PROGRAM;
   const found = await hashFile(path, { maxBytes: Number.MAX_SAFE_INTEGER, follow: true });

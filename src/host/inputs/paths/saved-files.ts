@@ -31,6 +31,7 @@ import {
 } from './kept-copies.ts';
 import { beside, freshLstat, pathIn, readTree, type Tree } from './trees.ts';
 
+/** The entry of the backup directory in which a saved tree is built before it is renamed. */
 const INCOMPLETE = 'incomplete';
 
 const backupDirectoryOf = (path: string): string => {
