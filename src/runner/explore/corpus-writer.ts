@@ -54,20 +54,28 @@ const RESERVE_MIN = 64;
 export interface CorpusWriterContext extends AdoptionContext {
   readonly explore: ExploreOptions;
   readonly epoch: string;
+  /** This master's ID. */
   readonly incarnation: string;
   readonly workers: number;
   readonly directory: SharedDirectory;
   readonly clock: Clock;
   readonly corpus: CorpusPort;
+  /** Resolves once this master has a valid lock proof, and so may write shared state. */
   readonly awaitValidProof: () => Promise<void>;
   readonly onEntry?: OnEntry;
 }
 
+/** A measured file that may be added to the corpus, with its path on this host. */
 export type LocalCandidate = CorpusCandidate & { readonly path: string };
 
+/**
+ * The fields of a log entry that record an event rather than files: the exploration was stopped
+ * (`end`), the corpus has been measured with a new build (`remeasured`), or the root master is
+ * using this coverage build (`build`).
+ */
 type Marks = Pick<NewEntry, 'end' | 'remeasured' | 'build'>;
 
-/** The local files of the candidates, by their digests. */
+/** The local paths of the candidates and their crash reports, keyed by content digest. */
 const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => {
   const paths = new Map<string, string>();
   for (const candidate of candidates) {
@@ -82,7 +90,9 @@ const pathsOf = (candidates: readonly LocalCandidate[]): Map<string, string> => 
 export class CorpusWriter {
   /** The discarded files that no log entry has counted yet. */
   readonly discards = new Discards();
+  /** When this master last appended a log entry or, until it does, when the writer was created. */
   writtenAtMs: number;
+  /** Adds the kept files to the ledger as items. */
   readonly adoption: Adoption;
   readonly #context: CorpusWriterContext;
   readonly #log: CoverageLog;
@@ -116,6 +126,7 @@ export class CorpusWriter {
     return this.#log.map;
   }
 
+  /** Whether the log has been read at least once. The map is empty until then. */
   get isOpen(): boolean {
     return this.#log.isOpen;
   }
@@ -171,7 +182,10 @@ export class CorpusWriter {
     });
   }
 
-  /** Step 5 for the last entries of masters that are not among `members`. */
+  /**
+   * Repeats step 5 for the last entry of each master that is not among `members`, in case that
+   * master died before completing it.
+   */
   async finishOthers(members: ReadonlySet<string>): Promise<void> {
     for (const [incarnation, number] of Array.from(this.map.lastEntries)) {
       if (members.has(incarnation) || this.#finished.has(number)) continue;
@@ -254,6 +268,7 @@ export class CorpusWriter {
 
   /**
    * Appends an entry whose counts include the discards in `own` and all previously unreported ones.
+   * Returns false if another master took the entry number first.
    */
   async #append(
     entry: Omit<NewEntry, 'incarnation' | 'at' | 'program'>,
@@ -273,6 +288,10 @@ export class CorpusWriter {
     return true;
   }
 
+  /**
+   * Durably stores the file with the digest `content`, and removes it from `unstored`, which maps
+   * digests to local paths. Does nothing if it is not in that map.
+   */
   async #store(content: string, unstored: Map<string, string>): Promise<void> {
     const path = unstored.get(content);
     if (path === undefined) return;
@@ -283,6 +302,7 @@ export class CorpusWriter {
     throw new FlockstepError('E_STORE', `${path} ${why} after its coverage was measured`);
   }
 
+  /** Publishes the kept files and their crash reports in directories such as `corpus/`. */
   async #expose(inputs: readonly KeptInput[]): Promise<void> {
     const shown = inputs.flatMap((input): ExposedFile[] => {
       const [directoryName, report] = [keptInputDirectory(input), reportKeyOf(input)];

@@ -47,7 +47,10 @@ export class ExecutorNotices {
     );
   }
 
-  /** Call this when the master has no work left. */
+  /**
+   * Prints the total number of executor crashes if there were several, because only the first was
+   * reported. Call this when the master has no work left.
+   */
   report(): void {
     if (this.crashes < 2) return;
     this.warn(

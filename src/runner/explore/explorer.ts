@@ -1,7 +1,8 @@
 /**
  * One master's part in an exploration. It measures the coverage of each execution's children on
  * this host, passes them to corpus-writer.ts, follows the coverage log (the shared record of kept
- * inputs), and decides when the campaign ends.
+ * inputs), and decides when the campaign ends. To "adopt" a kept file is to add it to the ledger as
+ * an item (adoption.ts).
  *
  * Each run selects all previously kept files, even if it is given different seeds. A file that was
  * left out could never be rediscovered, because its coverage is already in the map and would not
@@ -64,8 +65,13 @@ export interface ExecutorRun {
   readonly listedStatuses: readonly number[];
 }
 
+/**
+ * The kinds of stored file that are measured again: a corpus file (`again`), or a file that crashed
+ * or hung the target (`former-finding`).
+ */
 type Remeasured = 'again' | 'former-finding';
 
+/** The name under which the children of one execution are collected and measured. */
 export const batchOf = ({ item, token }: Pick<Lease, 'item' | 'token'>): string =>
   `${item}-${token}`;
 
@@ -85,6 +91,10 @@ const crashOf = (
 const isCutShort = ({ isStopped, interruptedBy }: CommandResult): boolean =>
   isStopped === true || interruptedBy !== undefined;
 
+/**
+ * Whether the executor crashed, either directly or inside a wrapper script that reports the crash
+ * through its exit status.
+ */
 const showsCrash = ({ result, hasCrashed, listedStatuses }: ExecutorRun): boolean => {
   const status = result.timedOut ? 0 : (result.exitStatus ?? 0);
   return hasCrashed || (STATUSES_OF_CRASHES.includes(status) && !listedStatuses.includes(status));
@@ -97,12 +107,15 @@ export class Explorer {
   readonly #notices: ExecutorNotices;
   /** Null without a sanitizer build. */
   readonly #sanitizing: Sanitizing | null;
+  /** The view in which this master started. A stop logged in an earlier view is ignored. */
   readonly #firstView: number;
   readonly #startedAtMs: number;
+  /** The IDs of the current view's members. Null until the first `enterView`. */
   #members: ReadonlySet<string> | null = null;
   #isRoot = false;
   /** The root master has added the files of all log entries up to this number as items. */
   #adoptedUpTo = 0;
+  /** Whether `enterView` has completed at least once. */
   #hasEntered = false;
   #isAdopting = false;
   #isDraining = false;
@@ -113,6 +126,7 @@ export class Explorer {
   #polledAtMs = Number.NEGATIVE_INFINITY;
   /** The amount of coverage in the map, and when this master first saw that amount. */
   #growth = { features: -1, atMs: 0 };
+  /** The number of batches that `#take` has started, which makes their names unique. */
   #batches = 0;
 
   constructor(context: ExplorerContext) {
@@ -153,6 +167,11 @@ export class Explorer {
     return this.isOpen && (!this.#isRoot || this.#hasEntered);
   }
 
+  /**
+   * The exploration's statistics, including discards that this master has not logged yet. `places`
+   * is the number of source lines at which the unfixed bugs crash, and is present only if some of
+   * those bugs share a line.
+   */
   get campaign(): Campaign {
     const { map, discards } = this.#corpusWriter;
     const { totals } = discards.addTo({ totals: map.totals }, map.bugs);
@@ -210,10 +229,11 @@ export class Explorer {
   }
 
   /**
-   * Runs the stored findings again. With a new coverage build, that means all of them; otherwise
-   * only those not yet assigned to a bug or examined with this build. Call this before remeasuring
-   * the corpus, so that each known bug has its new source location before further crashes are
-   * matched against it. Resolves to false if some could not be measured.
+   * Reruns the findings stored in the log entries up to number `last`. With a new coverage build,
+   * that means all of them; otherwise only those not yet assigned to a bug or examined with this
+   * build. Call this before remeasuring the corpus, so that each known bug has its new source
+   * location before further crashes are matched against it. Resolves to false if some could not be
+   * measured.
    */
   async #examineFindings(isNewBuild: boolean, last: number): Promise<boolean> {
     const { epoch, explore } = this.#context;
@@ -231,6 +251,7 @@ export class Explorer {
     return isWhole;
   }
 
+  /** Adds the files of the log entries after `#adoptedUpTo` to the ledger. */
   async #adoptNewer(): Promise<void> {
     const { epoch } = this.#context;
     const range = { first: this.#adoptedUpTo + 1, last: this.position };
@@ -240,12 +261,19 @@ export class Explorer {
     this.#adoptedUpTo = Math.max(this.#adoptedUpTo, range.last);
   }
 
-  /** True while this master must add items before it may count as idle. */
+  /**
+   * Whether this master has kept files that it has put off adding to the ledger (adoption.ts). It
+   * does not count as idle until they are added.
+   */
   get hasDeferred(): boolean {
     return this.#corpusWriter.adoption.hasDeferred;
   }
 
-  /** Call this often, while the ledger may be written. Starts adding items if that is due. */
+  /**
+   * Starts adding kept files to the ledger: those that this master has put off, if they are due, or
+   * else, on the root master, those in new log entries. Returns null if it started nothing. Call
+   * this often while the ledger may be written.
+   */
   adoptIfDue(): Promise<void> | null {
     const flushed = this.#corpusWriter.adoption.flushIfDue();
     const hasPeers = this.#context.ledger.owners.masters > 1;
@@ -304,6 +332,10 @@ export class Explorer {
     }
   }
 
+  /**
+   * Measures an execution's children and keeps the new ones. Resolves to null on success, and
+   * otherwise to the failure.
+   */
   async #evaluateChildren(execution: ExecutorRun): Promise<Unmeasured | null> {
     const { lease, assignment, result, hasCrashed, listedStatuses } = execution;
     const { children, explore } = this.#context;
@@ -368,6 +400,11 @@ export class Explorer {
     return this.#take(files, 'import');
   }
 
+  /**
+   * Measures files that are not the children of an execution, and keeps those that qualify. If they
+   * are stored findings, `former` holds their records. Resolves to false if they could not be
+   * measured.
+   */
   async #take(
     files: readonly LocalFile[],
     source: 'import' | Remeasured,
@@ -413,6 +450,10 @@ export class Explorer {
     }
   }
 
+  /**
+   * Adds the candidates that qualify to the corpus, after checking them with the sanitizer build if
+   * there is one. Resolves to null on success, or to the failure if that build could not run.
+   */
   async #keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
     if (this.#sanitizing === null) await this.#corpusWriter.keep(candidates);
     else {
@@ -440,7 +481,11 @@ export class Explorer {
     );
   }
 
-  /** Call this often. It reads the log when that is due, and never writes to the ledger. */
+  /**
+   * Call this often. When a poll is due, it reads the coverage log, checks `--plateau` and logs the
+   * discard counts. It never writes to the ledger. `isPaused` means that the run's work is paused,
+   * and such time does not count towards `--plateau`.
+   */
   tick(isPaused: boolean): void {
     const { clock, fatal } = this.#context;
     const pauseMs = POLL_MS[this.#isRoot ? 'root' : 'other'];
@@ -520,7 +565,7 @@ export class Explorer {
       await this.#corpusWriter.mark();
   }
 
-  /** Reads the last entries of the other masters, for the final figures. */
+  /** Reads the other masters' latest entries, so that the final statistics include them. */
   async refresh(): Promise<void> {
     if (this.#corpusWriter.isOpen) await this.#corpusWriter.refresh();
   }

@@ -7,9 +7,14 @@ import type { CoverageBuild } from '../../base/records/exploration/options.ts';
 import type { LocalCandidate } from './corpus-writer.ts';
 import type { BugStates } from './rules/bug-table.ts';
 
+/**
+ * A stored input that crashed or hung the target. `ungrouped` holds the details of its finding if
+ * that has not been assigned to a bug.
+ */
 export type FormerFinding = KeptInput & Pick<LocalCandidate, 'ungrouped'>;
 
 interface Run {
+  /** The coverage build has changed since the corpus was last measured. */
   readonly isNewBuild: boolean;
   readonly build: CoverageBuild | null;
   readonly bugs: BugStates;
@@ -29,6 +34,7 @@ export const formerFindings = async (
 ): Promise<FormerFinding[]> => {
   const found = new Map<string, FormerFinding>();
   const unanswered = new Set<string>();
+  // The digest of the build with which each finding was last recorded.
   const programs = new Map<string, string>();
   for await (const { inputs, program } of entries)
     for (const input of inputs) {
@@ -58,7 +64,9 @@ export const formerFindings = async (
 };
 
 /**
- * Without a coverage build, findings cannot be rerun, so they are grouped by their stored details.
+ * Turns stored findings that belong to no bug into candidates for the corpus writer, without
+ * running them. Without a coverage build they cannot be rerun, so they are grouped by their stored
+ * details. `files` gives their paths on this host.
  */
 export const unmeasuredFindings = (
   former: readonly FormerFinding[],

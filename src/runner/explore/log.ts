@@ -107,7 +107,10 @@ export const readLastCoverageEntry = async (
   return number === 0 ? null : readEntry(ports, epoch, number);
 };
 
-/** `isPast` is true for an entry that the log already had when this master opened it. */
+/**
+ * Called for each log entry, just before it is applied to the map `before`. `isPast` is true for an
+ * entry that the log already had when this master opened it.
+ */
 export type OnEntry = (entry: CoverageEntry, before: CoverageMap, isPast: boolean) => void;
 
 /** One master's copy of the log. Calls must not overlap. */

@@ -25,8 +25,9 @@ export class Sanitizing {
   }
 
   /**
-   * Like `CorpusWriter.keep`, for the files of `batch`. Keeps none of them if the sanitizer build
-   * cannot run.
+   * Like `CorpusWriter.keep`, but first runs the sanitizer build on the files to be kept. `batch`
+   * is the name under which they were measured. Resolves to null on success. If the sanitizer build
+   * cannot run, it keeps none of them and resolves to the failure.
    */
   async keep(batch: string, candidates: readonly LocalCandidate[]): Promise<Unmeasured | null> {
     const corpusWriter = this.#corpusWriter;

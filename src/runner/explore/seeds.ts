@@ -41,8 +41,9 @@ const IN_ORDER_MS = 10_000;
  */
 const IDLE_MS_MAX = 60_000;
 /**
- * Batches start with `first` files and grow until one takes `ms`, so that even a slow target yields
- * early results.
+ * Limits on the size of a batch. The first batch has `first` seeds. Each later one is up to
+ * `growth` times as large, until a batch takes `ms`, so that even a slow target yields early
+ * results. A batch of several seeds holds at most `bytes`.
  */
 const BATCH = { first: 16, growth: 4, ms: 2_000, bytes: 64 * 1024 * 1024 };
 /**
@@ -64,6 +65,10 @@ export interface SeedsContext extends Pick<
   readonly warn: (text: string) => void;
 }
 
+/**
+ * Access to the corpus. `keep` stores the candidates that qualify, and resolves to null or a
+ * failure. `isKept` tests whether a file with this content digest has been stored.
+ */
 interface SeedKeeping {
   readonly keep: (
     batch: string,
@@ -94,7 +99,9 @@ export class Seeds {
    * there may be seeds to measure.
    */
   #searched: { readonly state: string; readonly atMs: number } | null = null;
+  /** When this master was first allowed to measure seeds. IN_ORDER_MS counts from then. */
   #waitingSinceMs: number | null = null;
+  /** Since when no master is known to be measuring seeds. IDLE_MS_MAX counts from then. */
   #idleSinceMs: number | null = null;
   /** The running batches, by name. */
   readonly #running = new Map<string, readonly NewItem[]>();
@@ -118,7 +125,11 @@ export class Seeds {
     return this.#context.explore.coverage !== null && maySeedsWait && !this.#isStopped;
   }
 
-  /** The `measuring` flag in the status that this master publishes to the others. */
+  /**
+   * The `measuring` flag in the status that this master publishes. On the root master, it tells the
+   * others to hold back their claims. On any other master, it tells the root master that this one
+   * may still have seeds to measure.
+   */
   get isReported(): boolean {
     return this.#isRoot ? this.holdsClaims : this.#hasWork;
   }
@@ -158,6 +169,7 @@ export class Seeds {
     return started.length === 0 ? null : Promise.all(started).then(() => undefined);
   }
 
+  /** Whether this master must continue to hold back its claims. */
   #mustWait(): boolean {
     const { clock, ledger, isListed } = this.#context;
     const { reports, masters: size } = ledger.owners;
@@ -218,6 +230,7 @@ export class Seeds {
     this.#searched = found.length === 0 ? now : null;
   }
 
+  /** Performs steps 1 to 3 for one batch, and adjusts the batch size to the time it took. */
   async #take(name: string, seeds: readonly NewItem[]): Promise<void> {
     const { children, clock, ledger } = this.#context;
     const startedMs = clock.now();
@@ -276,6 +289,7 @@ export class Seeds {
     return 'failed' in batch ? this.#giveUp(batch) : batch.files;
   }
 
+  /** Warns about the first failure to measure seeds. Returns an empty list of measured files. */
   #giveUp({ failed }: Unmeasured): [] {
     if (!this.#isStopped && !this.#hasWarned) this.#context.warn(failed);
     this.#hasWarned = true;

@@ -47,6 +47,7 @@ export type ClaimFilter = 'any' | 'alone' | 'trial' | 'too-large' | 'retry';
 export interface ClaimLimits {
   /** Whether this master could run the item if it ran nothing else. */
   canHold(item: ItemState, key: string): boolean;
+  /** Whether the item fits on no host. */
   isTooLarge(item: ItemState): boolean;
   /**
    * Returns a stateful predicate for one claim, which accepts items until the free resources are
@@ -59,6 +60,10 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
   readonly clock: Clock;
   readonly members: () => ReadonlySet<string>;
   readonly owners: ShardOwners;
+  /**
+   * Whether an item that precedes this one in the input list may not have reached its shard yet, so
+   * that claiming this one would start it out of order.
+   */
   readonly isAheadOfList: (item: ItemState) => boolean;
   /**
    * True while the items of an earlier selection are being selected again, and only some shards
@@ -72,7 +77,9 @@ export interface ClaimContext extends Omit<LedgerOptions, keyof LedgerView> {
 const NEAR_TRANSACTIONS = 64;
 /** A master counts as working for this long after its last claim. */
 const WORKING_MS = 5_000;
+/** A fruitless search that may be slow is not repeated for this multiple of its duration. */
 const SEARCH_PAUSE_FACTOR = 20;
+/** A search for claimable items that takes longer than this counts as slow. */
 const LONG_SEARCH_MS = 5;
 /** How often a master that prioritizes retries polls other masters' shards for them. */
 const RETRY_POLL_MS = 1_000;
@@ -85,6 +92,7 @@ const RETRY_WAIT_DURATIONS = 10;
 
 /** The state of a master whose commands all fail quickly while another master is healthy. */
 export interface Trouble {
+  /** The number of quick failures since this master's last success. */
   readonly failures: number;
   readonly last: ObservedFailure | null;
   /** Whether a healthy master is claiming items. */
@@ -93,6 +101,7 @@ export interface Trouble {
 
 export class Claims {
   readonly health = new HostHealth();
+  /** The items that are waiting for their retry delay to expire. */
   readonly waits: RetryWaits;
   limits: ClaimLimits | null = null;
   /** If set, only items whose keys satisfy this predicate are claimed. See `WorkerPool.wants`. */
@@ -142,7 +151,8 @@ export class Claims {
   /**
    * Counts a failure towards this master's failure streak without waiting for the ledger write.
    * Writes can be delayed and batched, which would make failures look consecutive even if there
-   * were successes in between.
+   * were successes in between. `name` is the item's name, and `isOfHost` means that the host is
+   * known to be at fault.
    */
   recordFailure(
     name: string,
@@ -211,6 +221,7 @@ export class Claims {
     return this.context.owners.inOrder.filter((log) => this.claimable(log, isWanted) > 0);
   }
 
+  /** Counts the claimable items in this master's copy of the shard, up to `most`. */
   private claimable({ state }: ShardLog, isWanted: ClaimPredicate, most = 1): number {
     return claimableIn(state, this.context.incarnation, { count: most, isWanted });
   }
@@ -335,6 +346,11 @@ export class Claims {
     return { failures, last, othersWork: healthy.some(takes) };
   }
 
+  /**
+   * Claims at most `count` items that match `filter`, and returns their leases in start order. With
+   * `isBulk`, a master that has peers claims from as few shards as possible, even if that departs
+   * from the input order.
+   */
   async take(count: number, filter: ClaimFilter, isBulk = false): Promise<Lease[]> {
     const { incarnation, owners, revision, submit } = this.context;
     const isWanted = this.choiceOf(filter);

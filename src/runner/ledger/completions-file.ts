@@ -7,10 +7,14 @@ import { hasValidDigest, openRecord } from '../../base/records/envelope.ts';
 import { ENDINGS, type Endings } from '../../base/records/record-kinds.ts';
 import { parseJson } from '../../base/strings/json.ts';
 
+/** A chunk of decoded records, or the reason why the file is damaged. */
 type Part = { readonly endings: Endings['endings'] } | { readonly reason: string };
 
 const PART_BYTES = 64 * 1024;
-/** These delimiters cannot occur inside a JSON string, where their quotes would be escaped. */
+/**
+ * The text that opens the list of records, starts the next record, and closes the list. None can
+ * occur inside a JSON string, where its quotes would be escaped.
+ */
 const [LIST, NEXT, END] = ['"endings":[', ',{"item":"', '],"digest":"'];
 const BETWEEN = /,(?=\{"item":")/;
 
@@ -22,6 +26,8 @@ export function* decodeCompletionsFile(
   bytes: Buffer,
   isWanted?: (json: string) => boolean,
 ): Generator<Part> {
+  // The fallback if the file is not laid out as expected: parse it whole, which gives either all of
+  // its records or the reason why it is damaged.
   const refusal = (): Part => {
     const opened = openRecord(bytes, ENDINGS);
     return opened.ok ? opened.value : opened;

@@ -44,6 +44,7 @@ interface Shard {
 
 interface Segment {
   readonly path: string;
+  /** The number of the segment's first transaction. */
   readonly start: number;
   /** The number of the last transaction to read, if it is known to be in this segment. */
   readonly last?: number;
@@ -53,8 +54,10 @@ interface Segment {
 type Reading =
   { readonly endings: readonly CompletionRecord[] } | { readonly damage: InspectionFinding };
 
+/** The prefix of a segment's name once it has been renamed for removal. */
 const RETIRED = /^retired-/;
 
+/** A record's `last` field, which holds the command's last line of output. Omitted if empty. */
 const lastOf = (last: string): Pick<CompletionRecord, 'last'> => (last === '' ? {} : { last });
 
 export const completionsOf = ({
@@ -92,7 +95,7 @@ export interface CompletionsQuery {
   readonly until: number;
   /** If given, returns only failures and records that contain one of these strings. */
   readonly mentioning?: readonly string[] | undefined;
-  /** Transactions that the reader has read already. */
+  /** Whether the caller has already read this transaction, so that it can be skipped. */
   readonly isKnown?: (number: number) => boolean;
   /**
    * For speed, a transaction is not parsed if a substring search shows that it has no wanted
@@ -238,7 +241,7 @@ function* readShard(
   }
 }
 
-/** Like `readShard`, with the transactions that were prefetched for this state. */
+/** Like `readShard`, but uses the transactions prefetched for `state` where it can. */
 const readPrefetched = (
   directory: Readable,
   state: ShardState,
@@ -262,8 +265,8 @@ const everythingUntil = (until: number): CompletionsQuery => ({
 });
 
 /**
- * The number of the last transaction that the newest snapshot covers. A later transaction may still
- * be partially written.
+ * The number of the last transaction that the newest snapshot covers. It is safe to check for
+ * damage up to there, whereas a later transaction may still be partially written.
  */
 const lastCovered = (directory: Readable, { epoch, shard }: Shard): number =>
   Math.max(0, ...(directory.listFresh(layout.shard(epoch, shard)) ?? []).map(snapshotNumber));

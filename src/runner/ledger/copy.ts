@@ -40,6 +40,7 @@ const applyRequest = (state: ShardState, writer: Writer, request: LedgerRequest)
 interface CopiedRun extends RerunRule {
   /** A number above every view of the job. */
   readonly view: number;
+  /** The number of the selection that the simulated run makes. */
   readonly selection: number;
 }
 

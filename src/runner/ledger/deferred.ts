@@ -17,6 +17,7 @@ export const isLedgerDeferred = (job: Job): boolean =>
 export const listShards = (directory: SharedDirectory, { epoch, shards }: Job): number[] =>
   (directory.listFresh(layout.ledger(epoch)) ?? []).map(Number).filter((shard) => shard < shards);
 
+/** Whether the job's request log records that the ledger is in use. */
 const wasOpened = (directory: SharedDirectory, { incarnation }: Job): boolean => {
   const last = highestNumber(directory.listFresh(layout.requests) ?? [], /^\d+\.json$/);
   if (last === 0) return false;

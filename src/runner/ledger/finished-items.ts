@@ -63,8 +63,9 @@ export async function* fetchFinishedItems(
 }
 
 /**
- * Searches several shards, with retries and without delaying the heartbeat. `visit` may be called
- * twice for a record. Damaged files are skipped.
+ * Searches several shards, retrying failed reads and yielding often enough not to delay the
+ * heartbeat. `queryOf` gives the query for each shard. `visit` may be called twice for a record.
+ * Damaged files are skipped.
  */
 export const visitFinishedItems = async (
   { directory, clock }: ReadPorts,

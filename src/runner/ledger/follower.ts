@@ -35,6 +35,7 @@ export interface FollowPosition {
 }
 
 interface FollowOptions {
+  /** A saved position from which to resume. By default, the follower starts at the beginning. */
   readonly from?: FollowPosition | undefined;
   /**
    * Restricts the first poll to failed items, and done items whose record contains one of these
@@ -85,8 +86,8 @@ export class LedgerFollower {
   }
 
   /**
-   * Advances once all of a shard's changes have been consumed. Undefined until the job has a
-   * ledger.
+   * How far the follower has read. A shard's position advances once all of its changes have been
+   * consumed. Until the job has a ledger, this is the `from` option, if any.
    */
   get position(): FollowPosition | undefined {
     if (this.#job === null) return this.#options.from;
@@ -124,7 +125,7 @@ export class LedgerFollower {
     });
   }
 
-  /** A poll for a caller that needs only `states`. */
+  /** Polls once without reporting changes, for a caller that needs only `states`. */
   async advance(): Promise<void> {
     for await (const _ of this.#poll((shard) => shard.skip()));
   }
@@ -209,8 +210,8 @@ export class LedgerFollower {
   }
 
   /**
-   * Calls `next` manually, because a `for` loop would close the generator if the consumer stops
-   * early.
+   * Yields the changes in `#unreported`. It calls `next` manually, because a `for` loop would close
+   * the generator if the consumer stopped early, and the remaining changes would be lost.
    */
   async *#report(): AsyncGenerator<ItemChange> {
     const { clock } = this.#ports;
@@ -223,6 +224,10 @@ export class LedgerFollower {
     }
   }
 
+  /**
+   * Reads the job record, or returns null if there is no job yet. Throws if the job being followed
+   * has been removed or replaced.
+   */
   async #identify(): Promise<Job | null> {
     const followed = this.#job?.digest ?? this.#options.from?.job;
     for (let attempt = 1; ; attempt++) {

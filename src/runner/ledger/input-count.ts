@@ -3,6 +3,7 @@ import type { Transaction } from '../../base/records/record-kinds.ts';
 
 /** Counts the inputs that any master has added since this master first read the ledger. */
 export class AddedInputCounter {
+  /** Whether this master has read the ledger. Nothing is counted until then. */
   isRead = false;
   private count = 0;
   private readonly names = new Set<string>();
@@ -10,7 +11,10 @@ export class AddedInputCounter {
   /** The number of items from earlier runs. */
   before = 0;
 
-  /** Call this once the ledger has been read. Later additions count as new. */
+  /**
+   * Starts counting. Call this once the ledger has been read, with the number of items from earlier
+   * runs.
+   */
   begin(before: number): void {
     this.isRead = true;
     this.before = before;

@@ -30,15 +30,17 @@ export interface HeldLease {
   readonly since: { readonly view: number; readonly transaction: number } | null;
 }
 
+/** The states of a ledger's shards, and the leases that are held in them. */
 export interface LeaseSurvey {
   readonly states: readonly ShardState[];
   /** Ordered by shard, then by grant order where that is known. */
   readonly held: readonly HeldLease[];
 }
 
+/** The latest claim that was read for each item, by item key. */
 type Grants = Map<string, { token: number; since: HeldLease['since'] }>;
 
-/** Reads the ledger without locks. */
+/** Reads the ledger, without taking locks, and lists the leases that are currently held. */
 export const surveyLeases = async (
   options: LedgerReaderOptions,
   ports: LedgerPorts,
@@ -61,6 +63,7 @@ export const surveyLeases = async (
   return surveyOf(await readLedger({ ...options, applied: note }, ports), grants);
 };
 
+/** Lists the leases in `states`. Without `grants`, every lease's `since` is null. */
 export const surveyOf = (states: readonly ShardState[], grants?: Grants): LeaseSurvey => {
   const held = states.flatMap(({ items, leased, committing }) =>
     [...leased, ...committing].flatMap((item) => {
@@ -152,8 +155,8 @@ const tryRelease = async (
 };
 
 /**
- * Note the two meanings of 'moved': a successful transition in a ledger outcome, but a lease that
- * changed hands in `Released`.
+ * Translates the ledger's answer to a `revoke` request. Note the two meanings of 'moved': a
+ * successful transition in a ledger outcome, but a lease that changed hands in `Released`.
  */
 const releasedOf = (outcome: LedgerOutcome | undefined): Released => {
   if (outcome?.kind === 'moved') return 'released';

@@ -61,6 +61,10 @@ import { recoverEach } from './reader.ts';
 
 export type { AttemptResult, Lease, Moved };
 
+/**
+ * A shard counts as large for compaction if this master's shards would together hold this many
+ * items, were they all its size.
+ */
 const LARGE_ITEMS = 100_000;
 
 const rankIn = ({ view, members }: LedgerView, incarnation: string): ViewRank => {
@@ -172,6 +176,9 @@ export class Ledger {
       this.#openIfNeeded();
       const isEmpty = this.#unopened !== null;
       const isNew = isEmpty || (this.#members.has(origin) && this.isFounder);
+      // Put off reading the other masters' shards if the job is new, so that they hold nothing yet,
+      // or if this master adds no inputs (`isFollower`), and so reads only the shards in which it
+      // works.
       const isDeferred = isNew || isFollower(this.owners.rank);
       await recoverEach(
         this.#ports,
@@ -236,6 +243,7 @@ export class Ledger {
     await this.#restoreRetained();
   }
 
+  /** Whether this master has been a member since the first view of the run. */
   get isFounder(): boolean {
     return this.#options.isFirstView === true;
   }
@@ -341,7 +349,10 @@ export class Ledger {
     return this.lost.wasRevoked(lease);
   }
 
-  /** Compacts the logs of this master's own shards. */
+  /**
+   * Compacts the logs of this master's own shards. `isImporting` means that inputs are still being
+   * added, which affects when snapshots are written (`ShardLog.compact`).
+   */
   compact(isImporting = false): void {
     if (this.#end !== null) return;
     const { own } = this.owners;
@@ -382,8 +393,8 @@ export class Ledger {
 
   /**
    * Commits the item to this attempt's result. Publish the result only if this returns `ok`.
-   * `about` holds either the serialized result record, if the ledger is to store it, or a summary
-   * of the attempt.
+   * `record` is the digest of the result record. `about` holds either the serialized record
+   * (`sealed`), if the ledger is to store it, or a summary of the attempt (`result`).
    */
   beginCommit(
     { item, token }: LeaseName,
@@ -394,8 +405,9 @@ export class Ledger {
   }
 
   /**
-   * Records an attempt for a finished or pending item without running a command. It claims the item
-   * and completes or commits it in one transaction.
+   * Records an attempt for a finished or pending item without running a command. In one
+   * transaction, it claims the item and applies `ending`, the operation that completes or commits
+   * it.
    */
   accept(input: NewItem, ending: OperationOf<'complete' | 'commit'>): Promise<Moved> {
     const { item, token } = ending;
@@ -411,7 +423,11 @@ export class Ledger {
     return this.#move({ kind: 'finish', item, token });
   }
 
-  /** Returns the item to pending, or fails it if no attempt is left or `final` is set. */
+  /**
+   * Returns the item to pending, or fails it if no attempt is left or `final` is set. `said` is the
+   * last line of the command's standard error. `exhausted` counts the time and memory limits that
+   * the item has exceeded, so that a retry gets the next higher one.
+   */
   fail(
     { item, token }: LeaseName,
     reason: string,
@@ -440,7 +456,7 @@ export class Ledger {
 
   /**
    * Records that this master cannot find the item's input. Once no member can find it, the item
-   * fails or is set aside.
+   * fails or, with `setsAside`, is set aside.
    */
   miss({ item, token }: LeaseName, reason: string, setsAside = false): Promise<Moved> {
     const end = setsAside ? ({ setAside: true } as const) : {};
@@ -449,7 +465,7 @@ export class Ledger {
 
   /**
    * Makes the item pending again without consuming an attempt. Use this if its command may have
-   * started.
+   * started. `interrupted` says why the command was killed, if it was.
    */
   release({ item, token }: LeaseName, interrupted?: Interruption): Promise<Moved> {
     return this.#move({ kind: 'release', item, token, ...(interrupted && { interrupted }) });
@@ -464,6 +480,7 @@ export class Ledger {
     return this.#move({ kind: 'release', item, token, ...(retains && { unstarted: true }) });
   }
 
+  /** Submits a request that changes one item's phase, and returns the new phase or the refusal. */
   async #move(request: Extract<LedgerRequest, { token: number }>): Promise<Moved> {
     this.#checkAlive();
     const submitted = this.#submit(this.#logOf(request.item), request);

@@ -16,6 +16,7 @@ import {
 } from './rules/lease.ts';
 import type { Transaction } from '../../base/records/record-kinds.ts';
 
+/** Identifies a lease by its item and token. */
 export type LeaseName = TakenLease;
 
 /**

@@ -22,9 +22,12 @@ export interface LedgerReaderOptions {
   readonly epoch: string;
   readonly shards: number;
   readonly visibilityTimeoutMs?: number;
-  /** See `LedgerOptions.origin`. */
+  /** The ID of the master that created the job. By default, it is read from the job record. */
   readonly origin?: string;
-  /** See `ReaderContext`. */
+  /**
+   * How far the reader may skip ahead with incremental snapshots (deltas) instead of reading each
+   * transaction. See `ReaderContext`.
+   */
   readonly deltasUntil?: number;
   /** Called for each transaction that is read, shard by shard and in order. */
   readonly applied?: (transaction: Transaction) => void;
@@ -56,7 +59,8 @@ type Recoverable = Pick<ShardReader, 'recover' | 'state'>;
 
 /**
  * Loads the shards one after another. The files of shards with few transactions are first fetched
- * concurrently.
+ * concurrently. `origin` is the ID of the master that created the job. A shard for which
+ * `isDeferred` returns true starts out empty, and its log is read when it is first needed.
  */
 export const recoverEach = async (
   ports: LedgerPorts,

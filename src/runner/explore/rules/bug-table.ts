@@ -4,7 +4,11 @@
  *
  * A bug keeps its ID when the target is edited, because it is matched by its family: the crash type
  * and function names, without line numbers. Failed checks (such as assertions) in the same function
- * differ only by line, so after a rebuild they are matched by rerunning their stored inputs.
+ * differ only by line, so after a rebuild they are matched by rerunning their stored inputs. That
+ * line is the bug's "site"; other crashes have site 0.
+ *
+ * A bug's `program` is the digest of the coverage build with which it was last seen, and `kept` is
+ * the number of stored inputs that still trigger it.
  */
 import {
   FAILED_CHECK,
@@ -36,6 +40,7 @@ const isSameRecursion = (a: CrashCause, b: CrashCause): boolean =>
 export const isSameBug = (a: CrashCause, b: CrashCause): boolean =>
   (familyOf(a) === familyOf(b) && siteOf(a) === siteOf(b)) || isSameRecursion(a, b);
 
+/** The properties by which findings are grouped into bugs: their kind and their cause. */
 export type FindingGroup = CrashCause & Pick<BugState, 'kind'>;
 export type BugStates = ReadonlyMap<string, BugState>;
 type BugTotals = Pick<CoverageTotals, 'bugs' | 'fixedBugs' | 'unreproduced' | 'newestBug'>;
@@ -96,6 +101,7 @@ export class BugTable {
   readonly #program: string;
   /** The bugs triggered by an input in this batch. */
   readonly #shown = new Set<string>();
+  /** The ID of the last crash bug that this batch discovered or showed to be no longer fixed. */
   #opened: string | undefined;
 
   constructor(stored: BugStates, program: string) {
@@ -141,6 +147,10 @@ export class BugTable {
     );
   }
 
+  /**
+   * Finds a known stack overflow in the same recursion. It prefers the bug `former`, and then one
+   * of the same family.
+   */
   #matchRecursion(group: FindingGroup, former: string | undefined): BugState | undefined {
     if (group.type !== OVERFLOW) return undefined;
     const related = [...this.#all().values()].filter((bug) => isSameRecursion(bug, group));
@@ -151,6 +161,13 @@ export class BugTable {
     );
   }
 
+  /**
+   * Finds a known bug of the same family. In order of preference, that is:
+   * - one at the same site in this build
+   * - the bug `former`, if it was last seen with an earlier build
+   * - the bug from an earlier build with the nearest site, because an edit may have moved it; a bug
+   *   with no inputs left matches only at the same site
+   */
   #match(group: FindingGroup, former: string | undefined): BugState | undefined {
     const distanceOf = (bug: BugState): number => Math.abs(siteOf(bug) - siteOf(group));
     const isCurrent = (bug: BugState): boolean => bug.program === this.#program;
@@ -187,6 +204,7 @@ export class BugTable {
     this.changed.set(id, { ...bug, ...moved, kept: bug.kept - 1 });
   }
 
+  /** Counts the bugs. `formerNewest` is the ID of the bug that was the newest before this batch. */
   totals(formerNewest: string | undefined): BugTotals {
     const all = this.#all();
     const ofKind = (kind: BugState['kind']): BugState[] =>

@@ -18,15 +18,18 @@ import { unlessFailing } from '../../../base/errors/expected-failures.ts';
 
 type Before = NonNullable<CoverageEntry['before']>;
 
+/** To save space, a file is identified by this many hex digits of its content digest. */
 const PREFIX_DIGITS = 16;
 
 export class CoverageMap {
   /** The number of the last applied entry. */
   number = 0;
+  /** The digest of the coverage build that the bitmap belongs to, or '' if there is none. */
   program = '';
   totals: CoverageTotals = NO_TOTALS;
   /** True until the files kept under a previous coverage build have been remeasured. */
   isStale = false;
+  /** Why, and in which view, the campaign was last stopped. Undefined if it never was. */
   end: CoverageEntry['end'];
   /**
    * The totals at the time when the campaign was stopped (`end`). Null if it has not been stopped,
@@ -36,7 +39,9 @@ export class CoverageMap {
   /** Maps each master's ID to the number of its last entry, if that entry has kept files. */
   readonly lastEntries = new Map<string, number>();
   #bits = new Uint8Array(MAP_BYTES);
+  /** The digest prefixes of all kept files. */
   #contents = new Set<string>();
+  /** The keys by which duplicate findings are recognized (evaluate.ts), for this build only. */
   #signatures = new Set<string>();
   #bugs = new Map<string, BugState>();
   /** The bug that each stored file triggers, keyed by a prefix of the file's digest. */
@@ -51,15 +56,20 @@ export class CoverageMap {
     return this.#findings.get(content.slice(0, PREFIX_DIGITS));
   }
 
+  /** Whether a feature, meaning one bit of the bitmap, has been covered. */
   has(feature: number): boolean {
     return ((this.#bits[feature >> 3] as number) & (1 << (feature & 7))) !== 0;
   }
 
-  /** Each edge occupies one byte, with one bit per range of hit counts. */
+  /**
+   * Whether the edge has been reached at all. Each edge occupies one byte of the bitmap, with one
+   * bit per range of hit counts.
+   */
   hasEdge(edge: number): boolean {
     return this.#bits[edge] !== 0;
   }
 
+  /** Whether a file with this content digest has been kept. */
   hasContent(content: string): boolean {
     return this.#contents.has(content.slice(0, PREFIX_DIGITS));
   }

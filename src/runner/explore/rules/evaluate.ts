@@ -39,9 +39,17 @@ import {
 } from './bug-table.ts';
 import type { CoverageMap } from './coverage-map.ts';
 
-/** Priorities, according to what is new about an item's coverage. Lower ranks run first. */
+/**
+ * Priorities, according to what is new about an item's coverage. Lower ranks run first.
+ * - `edge`: it reaches a new edge
+ * - `count`: it reaches a known edge with a new hit count
+ * - `signature`: it combines known features in a new way
+ * - `nothing`: nothing is new, or its coverage is unknown
+ * - `failingSeed`: it is a seed that crashes or hangs the target
+ */
 export const RANKS = { edge: 0, count: 1, signature: 2, nothing: 3, failingSeed: 4 } as const;
 
+/** The field of `CoverageTotals` that counts each kind of finding. */
 const COUNTERS = { crash: 'crashes', unreproduced: 'crashes', hang: 'hangs' } as const;
 
 export interface CorpusCandidate
@@ -52,6 +60,10 @@ export interface CorpusCandidate
    * `former-finding` is a file that crashed or hung a previous build.
    */
   readonly source: KeptInput['source'] | 'again' | 'former-finding';
+  /**
+   * What rerunning a crash revealed: its cause, 'unreproduced' if it did not crash again, or
+   * 'unexamined' if it was not rerun or the rerun was inconclusive.
+   */
   readonly examination?: CrashExamination;
   /** Set if the file crashes the sanitizer build but not the coverage build. */
   readonly sanitizerCrash?: SanitizerCrash | undefined;
@@ -72,6 +84,7 @@ const STORED_SOURCES: Readonly<Record<CorpusCandidate['source'], KeptInput['sour
 };
 
 export interface Policy {
+  /** Whether to keep only files with new coverage, or every file with new content. */
   readonly keep: 'new' | 'all';
   /**
    * How many files may be kept even though they only combine known features in a new way (a new
@@ -85,6 +98,7 @@ type Counts = Pick<CoverageEntry, 'totals' | 'bugs'>;
 /** Counts the files that were not kept, until an entry of the coverage log reports them. */
 export class Discards {
   children = 0;
+  /** The number of crashes that were not rerun to find their cause, or not conclusively. */
   unexamined = 0;
   /** The number of findings for each bug id. */
   readonly #findings = new Map<string, number>();
@@ -99,6 +113,7 @@ export class Discards {
     else this.#findings.set(bug, sum);
   }
 
+  /** Adds the counts of `other` to these, or subtracts them if `sign` is -1. */
   add(other: Discards, sign: 1 | -1 = 1): this {
     this.children += sign * other.children;
     this.unexamined += sign * other.unexamined;
@@ -191,6 +206,7 @@ class Draft {
     this.bugs = new BugTable(map.bugs, map.program);
   }
 
+  /** Decides whether to keep or discard one file, and updates the draft accordingly. */
   take(candidate: CorpusCandidate): void {
     const { source, content, features, finding } = candidate;
     if (source === 'former-finding') return this.#takeFormerFinding(candidate);
@@ -239,6 +255,10 @@ class Draft {
     this.#keep(candidate, {});
   }
 
+  /**
+   * Handles a stored finding that was rerun. It stays with its bug, moves to another bug, or joins
+   * the corpus if it no longer fails.
+   */
   #takeFormerFinding(candidate: CorpusCandidate): void {
     const { content, finding, examination, ungrouped, bytes } = candidate;
     const former = this.#map.bugOf(content);
@@ -250,6 +270,8 @@ class Draft {
     // An 'unreproduced' finding crashed once, but not when it was rerun. Another run without a
     // crash therefore does not show that it is fixed.
     if (finding === undefined && formerKind === 'unreproduced') return;
+    // After an inconclusive rerun, leave the stored finding as it is. The exception is one that
+    // still fails and has no bug yet, because it needs to be assigned to one.
     const isUnclear = examination === 'unexamined' || (finding && examination === 'unreproduced');
     if (isUnclear === true && (former !== undefined || finding === undefined)) return;
     this.#decided.add(content);
@@ -272,7 +294,10 @@ class Draft {
     this.#keep(candidate, { rank });
   }
 
-  /** Null if the file is not worth running. */
+  /**
+   * Returns the priority of a file with these features, or null if it is not worth running. A file
+   * that has only a new signature uses up one place in `#reserveRoom`.
+   */
   #rankOf(features: CorpusCandidate['features']): number | null {
     if (features === null) return RANKS.nothing;
     const fresh = features.filter((feature) => !this.#has(feature));
@@ -343,6 +368,10 @@ class Draft {
     return this.#map.hasEdge(edge) || this.#edges.has(edge);
   }
 
+  /**
+   * Adds a file's features to the draft, along with the extra bit that stands for its signature.
+   * Signature bits (those from SIGNATURES_FROM upwards) do not count as coverage in the totals.
+   */
   #cover(features: CorpusCandidate['features']): void {
     if (features === null) return;
     for (const feature of [...features, signatureFeature(features)]) {

@@ -47,7 +47,7 @@ const STATUS_OF_SIGILL = 132;
 /**
  * Whether an execution that produced no children hit an instruction that this CPU lacks. Assumes
  * that the coverage build runs the same input successfully. SymCC's banner is ignored here, because
- * it is printed before the target's code runs.
+ * it is printed before the target's code runs. `listed` is as for `isUnstarted`.
  */
 export const lacksInstruction = (result: CommandResult, listed: readonly number[]): boolean =>
   result.signal === 'SIGILL' ||

@@ -9,7 +9,11 @@ export const publicCounts = ({ failedBefore: _, ...counts }: LedgerCounts): Ledg
 
 type SelectionCounts = Pick<LedgerCounts, 'setAside' | 'earlier' | 'failedBefore'>;
 
-/** Omits zero counts, to save space in the master's fixed-size state file. */
+/**
+ * Collects the counts that depend on the selection, using `count` to obtain each: the items set
+ * aside, the results outside the selection (`earlier`), and the inherited failures. Zeros are
+ * omitted, to save space in the master's fixed-size state file.
+ */
 export const selectionCounts = (count: (key: keyof SelectionCounts) => number): SelectionCounts => {
   const counts: { -readonly [Key in keyof SelectionCounts]: number } = {};
   for (const key of ['setAside', 'earlier', 'failedBefore'] as const) {
@@ -71,6 +75,7 @@ export interface FailedItem {
   /** SHA-256 of the item's content. */
   readonly content: string;
   readonly token: number;
+  /** The item was added by a command or program rather than listed as an input. */
   readonly adopted: boolean;
   readonly name: string | null;
   readonly reason: string;

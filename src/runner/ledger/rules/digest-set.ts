@@ -11,6 +11,7 @@ const PASSES_MAX = 32;
  * `add` calls must precede the first `has`.
  */
 export class DigestSet {
+  /** Bytes 0 to 3 of each digest. `rests` holds bytes 4 to 7 at the same index. */
   private readonly starts: Int32Array;
   private readonly rests: Int32Array;
   private count = 0;
@@ -22,6 +23,7 @@ export class DigestSet {
     this.rests = new Int32Array(capacity);
   }
 
+  /** Adds the digest that starts at offset `at` in `view`. */
   add(view: DataView, at: number): void {
     this.starts[this.count] = view.getInt32(at);
     this.rests[this.count++] = view.getInt32(at + 4);

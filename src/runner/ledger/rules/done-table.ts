@@ -30,6 +30,7 @@ import {
 import { MARK_BYTES } from './row-mark.ts';
 
 export const RECORD_BYTES = 32;
+/** Byte offsets within a row. The `NAME_` constants delimit the identity digest. */
 const REVISION_AT = KEY_BYTES + 4;
 const NAME_AT = REVISION_AT + 4;
 const NAME_END = NAME_AT + NAME_DIGEST_BYTES;
@@ -62,7 +63,7 @@ class Pages {
     return (entry % PAGE_ROWS) * this.entryBytes;
   }
 
-  /** A writable view. */
+  /** A writable view of the entry's bytes. */
   at(entry: number): Buffer {
     return Buffer.from(this.pageOf(entry).buffer, this.offsetOf(entry), this.entryBytes);
   }
@@ -73,7 +74,10 @@ class Pages {
     return this.count++;
   }
 
-  /** For so few bytes, a loop is several times as fast as `Buffer.copy`. */
+  /**
+   * Copies `bytes` bytes from offset `from` in `source` into the entry. For so few bytes, a loop is
+   * several times as fast as `Buffer.copy`.
+   */
   write(entry: number, source: DataView, from: number, bytes = this.entryBytes): void {
     const page = this.pageOf(entry);
     const at = this.offsetOf(entry);
@@ -97,6 +101,7 @@ class Pages {
 }
 
 export interface DoneRow {
+  /** The item's key. */
   readonly id: Uint8Array;
   readonly token: number;
   /** The digest of the result record, or null if the item has no such record. */
@@ -117,9 +122,11 @@ export interface CapturedRows {
   store(entry: number, target: DataView, at: number): void;
 }
 
+/** A scratch buffer in which `add` assembles a row in its stored form. */
 const newRow = Buffer.alloc(STORED_ROW_BYTES + RECORD_BYTES);
 const newRowView = dataViewOf(newRow);
 
+/** In the methods of this class, `entry` is a row number. */
 export class DoneTable {
   private readonly rows = new Pages(ROW_BYTES);
   private readonly records = new Pages(RECORD_BYTES);
@@ -147,6 +154,7 @@ export class DoneTable {
     this.index.reserve(count);
   }
 
+  /** Like `find`, for a key given as the bytes at offset `at`. */
   findKey(key: DataView, at: number): number {
     const { rows } = this;
     if (rows.count === 0) return -1;
@@ -222,6 +230,7 @@ export class DoneTable {
     return stale === 0 || this.findKey(rows.pageOf(entry), rows.offsetOf(entry)) === entry;
   }
 
+  /** The first four bytes of a row's key. */
   keyStart(entry: number): number {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry));
   }
@@ -275,6 +284,7 @@ export class DoneTable {
     return entry;
   }
 
+  /** The index of the row's digest in `records`, or -1 if it has no result record. */
   private recordOf(entry: number): number {
     return this.rows.pageOf(entry).getUint32(this.rows.offsetOf(entry) + NAME_END) - 1;
   }

@@ -1,4 +1,9 @@
-/** A hash index from 32-bit hashes to row numbers, which allocates no object per row. */
+/**
+ * A hash index from 32-bit hashes to row numbers, which allocates no object per row, and helpers
+ * for hashing and comparing item keys in binary form.
+ */
+
+/** The size of an item's key, which is a SHA-256 digest. */
 export const KEY_BYTES = 32;
 
 const SLOTS_MIN = 16;
@@ -14,6 +19,7 @@ export type KeyVisitor = (key: DataView, at: number) => void;
 export const keyText = (key: DataView, at: number): string =>
   Buffer.from(key.buffer, key.byteOffset + at, KEY_BYTES).toString('hex');
 
+/** The key that `keyView` converted last, cached because the same item is often looked up again. */
 const wanted = Buffer.alloc(KEY_BYTES);
 const wantedView = dataViewOf(wanted);
 let wantedItem = '';

@@ -17,7 +17,7 @@ import { spreadOf } from './shard-owners.ts';
  * would otherwise pick the same shard.
  */
 const FULLEST_SHARE = 1 / 3;
-/** Ranks that are equal modulo this number choose the same shard. */
+/** Masters whose ranks are equal modulo this number choose the same shard. */
 const CHOICES = 32;
 /**
  * The maximum number of helpers that start per shard in one turn. A shard takes one transaction at
@@ -31,6 +31,7 @@ const POLLS_PER_TURN = 4;
  * poll interval.
  */
 const READS_PER_POLL = 64;
+/** The limit on how much a turn is extended for reading the log, in poll intervals. */
 const READ_POLLS_MAX = 8;
 /**
  * The maximum number of turns that a helper waits. Its turn must not be too far off, because it may

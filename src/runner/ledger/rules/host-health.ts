@@ -6,6 +6,8 @@
  * It does so only for a limited time, and only while some healthy member has not tried the item.
  * Members may disagree about each other's health, but that affects only which of them claims an
  * item first.
+ *
+ * A member is identified by its `incarnation`, the ID of its master process.
  */
 import type { Transaction } from '../../../base/records/record-kinds.ts';
 import type { Items } from './lease.ts';
@@ -36,12 +38,14 @@ interface MemberHealth {
   last: ObservedFailure | null;
   /** At least one failure since the last success was definitely caused by the host. */
   hasHostFailure: boolean;
+  /** When the member was last seen to claim an item. */
   claimedAtMs: number;
   /**
    * The number of items that the member has claimed, from the logs or its own report, whichever is
    * higher.
    */
   taken: number;
+  /** Whether the member says that it is failing, which overrides the counts. Null if unknown. */
   reportedFailing: boolean | null;
 }
 
@@ -112,6 +116,11 @@ export class HostHealth {
     health.taken = Math.max(health.taken, report.taken);
   }
 
+  /**
+   * Records a failed attempt. A quick failure extends the member's streak, and a slow one ends it.
+   * `isOfHost` means that the host is known to be at fault, so the failure extends the streak
+   * however long it took.
+   */
   recordFailure(
     incarnation: string,
     failure: ObservedFailure,

@@ -7,6 +7,10 @@ import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DoneTable } from './done-table.ts';
 
+/**
+ * The identity under which a held item is indexed. Null for an item that a command or program added
+ * (`adopted`), because it is not a listed input.
+ */
 const heldIdentity = (state: ItemState | undefined): string | null =>
   state === undefined || state.phase === 'done' || state.adopted ? null : inputIdentityOf(state);
 

@@ -10,6 +10,10 @@ import type { RowTest } from './packed-table.ts';
 
 type Entries = Generator<[string, ItemState]>;
 
+/**
+ * Yields every leased or committing item, because those are few and not compressed, and then the
+ * compressed items whose rows pass `test`.
+ */
 function* heldAnd(items: ItemTable, test: RowTest): Entries {
   for (const item of [...items.leased, ...items.committing])
     yield [item, items.get(item) as ItemState];

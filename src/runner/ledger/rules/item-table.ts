@@ -8,7 +8,7 @@
  * An item that is rerun keeps its old done row, but its newer state takes precedence.
  *
  * An item's identity is the path or name of its input. An adopted item was added by a command or
- * program rather than listed as an input.
+ * program rather than listed as an input. `entry` is a row number in the packed or done table.
  */
 import { inputIdentityOf } from '../../../base/records/items/item-input.ts';
 import { nameDigest } from '../../../base/records/items/item-key.ts';
@@ -38,7 +38,11 @@ const ADDED_BY_PROGRAM = nameDigest('\0brought');
 const NO_IDENTITY = nameDigest(null);
 const HASHES_WITHOUT_IDENTITY = [0, ADDED_BY_PROGRAM.readUInt32BE(0)];
 
-/** The state of a done item, with defaults for the fields that a row does not store. */
+/**
+ * The state of a done item, with defaults for the fields that a row does not store. `record` is the
+ * digest of its result record, or ''. `revision` is the version of the command that it ran, which
+ * the state calls `round`.
+ */
 export const doneState = (token: number, record: string, revision = 0): ItemState => ({
   phase: 'done',
   name: null,
@@ -109,6 +113,7 @@ export class ItemTable {
     return this.again > 0;
   }
 
+  /** A live view of the keys of the packed items in one category. */
   index(group: PackedCategory): ItemIndex {
     const { packed } = this;
     return {
@@ -348,7 +353,10 @@ export class ItemTable {
     return (this.changes = { firstRow: this.packed.end, others: new Set() });
   }
 
-  /** Removes the held or packed state of an item that is about to get a new one. */
+  /**
+   * Removes the held or packed state of an item that is about to get a new one, and updates
+   * `again`. The item's key is at offset `at` in `key`.
+   */
   private removePrevious(key: DataView, at: number, becomesDone: boolean): void {
     const entry = this.packed.findKey(key, at);
     if (entry >= 0) this.packed.delete(entry);

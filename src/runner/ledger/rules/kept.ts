@@ -17,6 +17,10 @@ import type { RowTest } from './packed-table.ts';
 
 type Keep = OperationOf<'keep'>;
 
+/**
+ * One master's share of the inputs: those whose identity (path or name) has a hash equal to `rank`
+ * modulo `size`.
+ */
 export type KeptShare = NonNullable<Keep['share']>;
 
 /** Per-transaction limits. Items beyond them are selected individually. */
@@ -71,7 +75,10 @@ export const keepOfAll = (items: ItemTable, from: number): Keep => {
   return { kind: 'keep', from, ...(pending !== undefined && { pending: true }), except: [] };
 };
 
-/** Moves the covered items into `selection`, except those whose keys are in `skipped`. */
+/**
+ * Moves the items that `keep` covers into `selection`, except those whose keys are in `skipped`.
+ * Returns how many done and failed items were moved.
+ */
 export const applyKeep = (
   items: ItemTable,
   keep: Keep,
@@ -98,6 +105,7 @@ export class NamedItems {
   private table: DoneTable | null = null;
   /** 1 for each named row of `table`. */
   private rows = new Uint8Array(0);
+  /** The keys of the named items that are not done, and so have no flag in `rows`. */
   private readonly keys = new Set<string>();
 
   add(items: ItemTable, item: string): void {
@@ -116,7 +124,8 @@ export class NamedItems {
 
   /**
    * Builds a `keep` for each earlier selection for which listing the exceptions is shorter than
-   * listing the named items.
+   * listing the named items. If `share` is given, a `keep` is restricted to it where that is
+   * shorter.
    */
   keeps(items: ItemTable, selection: number, share?: KeptShare): Keep[] {
     const keeps: Keep[] = [];
@@ -134,6 +143,7 @@ export class NamedItems {
     return keeps;
   }
 
+  /** The selections in which the named items were last selected. */
   private selections(items: ItemTable): Set<number> {
     const selections = new Set([...this.keys].map((item) => items.selectionOf(item)));
     const rows = this.rowsIn(items);

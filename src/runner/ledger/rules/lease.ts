@@ -48,6 +48,7 @@ export type ItemTransition = ItemState | TransitionRefusal;
 export const isRefusal = (step: ItemTransition): step is TransitionRefusal =>
   typeof step === 'string';
 
+/** The master that writes an operation: its ID (`incarnation`), and the members of its view. */
 export interface Actor {
   readonly incarnation: string;
   readonly members: ReadonlySet<string>;
@@ -132,6 +133,10 @@ const withoutDelay = (item: ItemState): ItemState => {
   return others;
 };
 
+/**
+ * Leases a pending item to `actor`. `revision` is the version of the command that it will run,
+ * which the state calls `round`.
+ */
 export const claimItem = (
   item: ItemState,
   token: number,
@@ -173,6 +178,10 @@ const refuseHolder = (
 export const completeItem = (item: ItemState, token: number, actor: Actor): ItemTransition =>
   refuseHolder(item, token, actor) ?? { ...item, phase: 'done', reason: '' };
 
+/**
+ * Accepts the holder's result. `record` is the digest of the result record, and `sealed` is the
+ * serialized record if the ledger stores it inline.
+ */
 export const commitItem = (
   item: ItemState,
   { token, record, sealed }: Pick<OperationOf<'commit'>, 'token' | 'record' | 'sealed'>,
@@ -215,7 +224,11 @@ export const failItem = (
     : { ...after, phase: 'pending', owner: '', ...(delay === undefined ? {} : { delay }) };
 };
 
-/** Ends a lease without using an attempt. */
+/**
+ * Ends a lease without using an attempt. `interrupted` is set if the command was killed because its
+ * master stopped. 'overrun' means that the master hit its time limit although the command had
+ * nearly all of that time to run.
+ */
 export const unleaseItem = (item: ItemState, interrupted?: Interruption): ItemState => ({
   ...item,
   phase: 'pending',
@@ -302,9 +315,9 @@ export const wasRevokedSince = (after: ItemState | undefined, token: number): bo
 
 /**
  * Whether a transaction that `owner` tried to write took effect, judging only by the item states in
- * a later snapshot. That can be established only if it contains a claim, because `owner` then holds
- * the lease. Otherwise this returns false. That is safe, because writing any other operation a
- * second time changes nothing.
+ * a later snapshot. This can be established only for a transaction that contains a claim, because
+ * `owner` then holds the lease. For any other, the function returns false, which is safe because
+ * writing its operations a second time changes nothing.
  */
 export const wasApplied = (
   { operations }: Pick<Transaction, 'operations'>,

@@ -1,7 +1,7 @@
 /**
  * The state of one ledger shard, and how a transaction changes it. A shard is stored as a log of
  * numbered transaction files, grouped into directories called segments. Each transaction is a list
- * of operations on items.
+ * of operations on items. An `incarnation` is the ID of a master process.
  *
  * `applyTransaction` depends only on the state and the transaction, so all readers of a log reach
  * the same state. It applies a transaction completely or not at all. Each transaction number is
@@ -101,6 +101,9 @@ export const phaseIndexOf = (state: ShardState, item: ItemState): ItemIndex | nu
   return isSetAside(item, state.selection) ? state.setAside : state[item.phase];
 };
 
+/**
+ * Starts a new, empty selection. All results are outside it until their items are selected again.
+ */
 export const startShardSelection = (state: ShardState, selection: number): void => {
   state.items.packed.beginSelection(selection);
   state.selection = selection;
@@ -174,14 +177,18 @@ export const shardOf = (item: string, shards: number): number =>
  * untouched.
  */
 export class Draft {
+  /** The new states of the changed items, by key. */
   readonly changes = new Map<string, ItemState>();
   /** The operations that a writer has appended. */
   readonly operations: Operation[] = [];
   readonly base: ShardState;
+  /** The master that writes the transaction, and the members of its view. */
   actor: Actor;
   selection: number;
   applied: number;
+  /** How much the draft adds to `ShardState.failedBefore`. */
   private failedBefore = 0;
+  /** The `keep` operations, which reselect items in bulk (kept.ts). `merge` applies them. */
   private readonly keeps: OperationOf<'keep'>[] = [];
   private readonly features: (readonly number[])[] = [];
 
@@ -288,6 +295,7 @@ export class Draft {
       if (!this.base.pending.has(item) && isOpen(item, state)) yield [item, state];
   }
 
+  /** Applies the draft's changes to the shard state `base`. */
   merge(): void {
     const { base, selection } = this;
     if (selection > base.selection) startShardSelection(base, selection);
@@ -349,6 +357,10 @@ export type Applied = { readonly ok: true } | { readonly ok: false; readonly inv
 
 const invalid = (reason: string): Applied => ({ ok: false, invalid: reason });
 
+/**
+ * The operations allowed in a transaction marked `outside`, which a process that is not a member
+ * writes to apply user requests.
+ */
 const OUTSIDE_OPERATIONS: ReadonlySet<string> = new Set([
   'keep',
   'add',

@@ -16,6 +16,7 @@ import { partitionPoint } from '../../../base/records/binary-search.ts';
 
 export interface Priority {
   readonly rank: number;
+  /** The order within the rank. Usually the item's input position; see `turnOf`. */
   readonly position: number;
 }
 
@@ -36,6 +37,11 @@ type Ordered = Pick<
   'rank' | 'position' | 'parameters' | 'attempts' | 'losses' | 'exhausted'
 >;
 
+/**
+ * An item's sort key within its rank: its input position, or 0 or LAST for the exceptions listed at
+ * the top of this file. `losses` counts the masters that died while holding the item, and
+ * `exhausted` the limits that it has exceeded.
+ */
 const turnOf = (item: Ordered): number => {
   if (item.losses !== undefined) return LAST;
   if (item.exhausted?.memory !== undefined) return 0;

@@ -34,7 +34,7 @@ export const PACK_ROWS = 128;
  * string.
  */
 const VALUE_CHARACTERS_MAX = 4 * 1024 * 1024;
-/** The length of V8's longest string. */
+/** The length of V8's longest string, and therefore the limit on a pack's decompressed text. */
 const TEXT_BYTES_MAX = 2 ** 29 - 24;
 
 export const IDENTITY_AT = KEY_BYTES;
@@ -48,6 +48,7 @@ const FLAGS_AT = RANK_AT + 1;
 const LINE_AT = FLAGS_AT + 1;
 export const ROW_BYTES = LINE_AT + 1;
 
+/** Stored in place of the parameter "#" (the original input position) if the item has none. */
 const NO_NUMBER = 0xffff_ffff;
 
 export const FLAG = {
@@ -99,8 +100,8 @@ const lastPartHashOf = ({ name, origin }: ItemState): number => {
 };
 
 /**
- * The file has already passed its checksum, so this indicates a bug in the writer rather than
- * corruption.
+ * Builds the error for an item that cannot be decoded. The snapshot file that held it has already
+ * passed its checksum, so this indicates a bug in the writer rather than corruption.
  */
 const malformed = (reason: string): FlockstepError =>
   new FlockstepError('E_RECORD', `a snapshot of the job holds a malformed item: ${reason}`, {
@@ -204,6 +205,7 @@ export class Pack {
     return this.count++;
   }
 
+  /** Marks the row's item as removed. */
   clear(row: number): void {
     this.view.setUint8(row * ROW_BYTES + FLAGS_AT, 0);
   }
@@ -245,6 +247,7 @@ export class Pack {
     return this.view.getUint16(row * ROW_BYTES + LAST_PART_AT);
   }
 
+  /** The first four bytes of the item's key. */
   keyStart(row: number): number {
     return this.view.getUint32(row * ROW_BYTES);
   }

@@ -4,6 +4,8 @@
  * When an item changes, its row is cleared and a new one is appended. Row numbers therefore reflect
  * arrival order, and the rows from a given number onwards contain all changes since that point,
  * except those made by `select`. A pack is freed when its last item is removed.
+ *
+ * In this file, `entry` is a row number in the whole table, and `row` one within a pack.
  */
 import type { ItemState } from '../../../base/records/items/item.ts';
 import type { DigestSet } from './digest-set.ts';
@@ -23,6 +25,10 @@ import {
 const DECODED_PACKS = 128;
 const DECODED_PACKS_OF_SHARD_MIN = 4;
 
+/**
+ * The row flags that an item in each category may have. A pending or failed item outside the
+ * current selection counts as `setAside` instead.
+ */
 const GROUP_FLAGS = {
   pending: FLAG.pending,
   failed: FLAG.failed,
@@ -34,6 +40,7 @@ export type PackedCategory = keyof typeof GROUP_FLAGS;
 
 export type RowTest = (pack: Pack, row: number) => boolean;
 
+/** A scratch array in which `restore` computes the key hashes of a pack's rows. */
 const hashes = new Int32Array(PACK_ROWS);
 
 export class PackedTable {
@@ -103,8 +110,9 @@ export class PackedTable {
   }
 
   /**
-   * Selects the items that pass the test, updating their rows in place, and returns their count.
-   * They must currently be set aside.
+   * Moves the items of this phase that pass the test into the current selection, skipping the row
+   * numbers in `except`, and returns their count. They must currently be set aside. Their rows are
+   * updated in place.
    */
   select(phase: 'pending' | 'failed', test: RowTest, except: ReadonlySet<number>): number {
     let count = 0;
