@@ -28,6 +28,7 @@ export const textsOf = (flags: JobFlags, name: FlagName): string[] => {
   return typeof given === 'boolean' ? [] : [given].flat().map(String);
 };
 
+/** Returns the names of the flags that are switched on or have at least one value. */
 export const flagNamesOf = (flags: JobFlags): FlagName[] =>
   (Object.keys(flags) as FlagName[]).filter(
     (name) => flags[name] === true || textsOf(flags, name).length > 0,

@@ -25,6 +25,7 @@ const HOME = /^~$|^~[\w.-]*(?=\/)/;
  */
 export interface Parsed extends JobSpec {
   readonly command: CommandSpec;
+  /** The parsed value of each flag, including defaults. `flags` holds the unparsed text. */
   readonly values: FlagValues;
   /** Flags that the command line or the environment gave (the others are defaults). */
   readonly given: ReadonlySet<FlagName>;
@@ -54,6 +55,10 @@ const RESERVED_VARIABLES: Partial<Readonly<Record<FlagName, string>>> = {
   failed: 'FLOCKSTEP_EVENT',
 };
 
+/**
+ * Whether an environment variable can set the flag for this command. `notFromEnvironment` applies
+ * only to the flag's usual meaning, so it is ignored if the command defines its own (`meanings`).
+ */
 export const isReadFromEnvironment = ({ meanings }: CommandSpec, name: FlagName): boolean =>
   FLAGS[name].notFromEnvironment !== true || meanings?.[name] !== undefined;
 
@@ -68,6 +73,10 @@ const fromEnvironment = (
   return isReserved ? undefined : environment[environmentName(name)];
 };
 
+/**
+ * Parses the text of one flag value, or throws E_USAGE or E_EPOCH. `source` is the flag or
+ * environment variable that supplied the text, for the error message.
+ */
 const readValue = (name: FlagName, source: string, raw: string): unknown => {
   const spec: FlagSpec = FLAGS[name];
   if (spec.anyBytes !== true) requireUtf8(source, raw);

@@ -17,14 +17,18 @@ import { HOST_PATH_BYTES_MAX } from '../../base/records/limits.ts';
 const DECLARATIONS_MAX = 64;
 
 interface PathContext {
+  /** The `--input` paths, as the user typed them. */
   readonly inputs: readonly string[];
+  /** Whether the items have values, from `--each-line`, `--table` or `:::`. */
   readonly hasValues: boolean;
   /** The working directory. */
   readonly directory: string;
   readonly output: string;
+  /** The coordination directory. */
   readonly dir: string;
 }
 
+/** Validates one `--makes` value. `placeholder` is the value of `-I`, if any. */
 const checkDeclaration = (
   text: string,
   placeholder: string | undefined,
@@ -88,6 +92,8 @@ export const pathOptionsOf = (
   const gathersAll = values.gather === true && values['group-by'] === undefined;
   const items =
     values.from === undefined ? (prefixes ? 'files' : hasValues && 'values') : 'results';
+  // `prefixes` is empty if every --input names the same path. Only then is there a single input
+  // path to record.
   const [input] = prefixes?.length === 0 ? inputs : [];
   return {
     makes,

@@ -28,9 +28,12 @@ import type { InputFilter } from '../../host/inputs/files/filters.ts';
  * Multiple input paths are left as the user typed them.
  */
 export interface Settings extends StepHostOptions {
+  /** The source of the items' values (`--each-line`, `--table` or `:::`), or null if none. */
   readonly values: ValuesSpec | null;
+  /** The coordination directory. */
   readonly dir: string;
   readonly watch: boolean;
+  /** The absolute path of the `--cluster-key` file. */
   readonly clusterKey: string | null;
   /**
    * The number of masters to start on this host. If it is more than one, this process only starts
@@ -64,12 +67,14 @@ export interface Settings extends StepHostOptions {
   readonly outputAsTyped: string;
   /** The directory of --export, as it was typed. */
   readonly exportTo: string | null;
-  /** The flags and the `:::` arguments that `run` forwards to its masters as they were typed. */
+  /** The flags that `run` forwards to its masters as they were typed. */
   readonly passedOn: JobFlags;
+  /** The `:::` arguments, which `run` also forwards as they were typed. */
   readonly combinations: readonly string[];
 }
 
 export interface SettingsContext {
+  /** The working directory, against which relative paths are resolved. */
   readonly directory: string;
   readonly processors: number;
   /**
@@ -89,10 +94,14 @@ export interface SettingsContext {
 const present = <T>(value: T | undefined, what: string): T =>
   value === undefined ? refuseUsage(`${what} is missing`) : value;
 
+/** This process's place in the run. */
 interface Membership {
   readonly localMasters: number;
+  /** Null if the rank is assigned later, or if this process only starts other masters. */
   readonly rank: number | null;
+  /** The number of masters with which the run starts. */
   readonly size: number;
+  /** The run ID, which all masters of the run must share. */
   readonly run: string;
   /** The number of masters that share this host's CPUs. */
   readonly onHost: number;
@@ -187,7 +196,9 @@ interface Sources {
 
 /**
  * Rejects an unquoted glob after --input that the shell has expanded into several files. Otherwise,
- * the second file would be run as the command.
+ * the second file would be run as the command. A glob is suspected if the first operand precedes
+ * `--` and is in the same directory as the input. In the current directory, it must also have the
+ * same extension, because a program may well be there too.
  */
 const checkGlob = (input: string | undefined, operands: readonly string[]): void => {
   const [program = ''] = operands;

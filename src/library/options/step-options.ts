@@ -17,6 +17,10 @@ const COLUMN_CHARACTERS_MAX = 256;
 
 const PLACEHOLDERS: ReadonlySet<string> = new Set(['id', 'out', 'scratch']);
 
+/**
+ * Parses the `--with` options, which name data that all items share. Returns the placeholder name
+ * of each, and its path as the user typed it (`given`).
+ */
 const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
   const shared = new Map<string, string>();
   for (const text of [parsed.values.with ?? []].flat()) {
@@ -24,6 +28,7 @@ const sharedOf = (parsed: Parsed): NonNullable<StepOptions['shared']> => {
     const given = text.slice(start.length);
     if (given === '' || given.length > PATH_CHARACTERS_MAX)
       refuseUsage('--with takes PATH or NAME=PATH, such as ref=genome.fa');
+    // Without `NAME=`, the name is derived from the path, so this is the same path given twice.
     if (isUnnamed(name) && shared.has(name)) continue;
     if (PLACEHOLDERS.has(name) || shared.has(name))
       refuseUsage(`--with ${name}: {${name}} is already a placeholder, so choose a different name`);
@@ -64,7 +69,8 @@ const fromOptionsOf = (parsed: Parsed): StepOptions | undefined => {
 
 /**
  * Returns undefined if none of --from, --with and --name is given. Throws E_USAGE if they are used
- * incorrectly.
+ * incorrectly. `hasValues` is true if --each-line, --table or `:::` supplies values. With --from,
+ * each result of the earlier job is then combined with all of them (`multiplies`).
  */
 export const stepOptionsOf = (parsed: Parsed, hasValues: boolean): StepOptions | undefined => {
   const options = fromOptionsOf(parsed);

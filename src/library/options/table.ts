@@ -52,6 +52,7 @@ export interface CommandSpec {
   readonly hides?: FlagName;
   /** The schema of what --json prints. */
   readonly schema?: string;
+  /** Example command lines, each with a short caption (`what`). */
   readonly examples: readonly { readonly line: string; readonly what: string }[];
 }
 
@@ -143,6 +144,7 @@ const JOB_DIRECTORY: Topic = {
     that its masters have written so far.`),
 };
 
+/** The fields shared by the subcommands that run the user's command. */
 const RUNS_COMMAND = {
   operands: '-- CMD [ARG …]',
   minOperands: 1,
@@ -161,11 +163,16 @@ const JOB_MEANINGS = {
   dir: 'coordination directory of the job',
 };
 
+/**
+ * Flag descriptions for the subcommands that steer a job, that is, store a request in it: `stop`,
+ * `pause`, `resume`, `cancel` and `add`.
+ */
 export const STEERING_MEANINGS = {
   ...JOB_MEANINGS,
   'cluster-key': 'the key file that the masters were started with, if any',
 };
 
+/** The fields shared by the subcommands that take the directory of an existing job. */
 const READS_JOB = {
   operands: '[DIR]',
   minOperands: 0,
@@ -175,6 +182,7 @@ const READS_JOB = {
   meanings: JOB_MEANINGS,
 };
 
+/** The fields shared by the subcommands that store a request in a job. */
 const STEERS_JOB = {
   ...READS_JOB,
   topics: [

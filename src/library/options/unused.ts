@@ -16,6 +16,7 @@ interface Line extends Parsed {
   readonly areDirectories: readonly boolean[];
 }
 
+/** A condition under which each of `flags` has no effect. */
 interface Rule {
   readonly flags: readonly FlagName[];
   /** The text that follows "has no effect" in the warning. */

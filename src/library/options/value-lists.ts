@@ -26,6 +26,7 @@ const parseAmounts = (
   needsUnits: boolean,
 ): number[] | undefined => {
   const words = text.split(',').map((word) => word.trim());
+  // A 0 after a comma needs no unit, as in "1h,0", unless the list also starts with 0.
   const counted = words.filter((word) => word !== '0' || word === words[0]);
   const isClear = !counted.some(isBare) || (!needsUnits && words.every(isBare));
   return isClear && words.length <= VALUES_MAX ? parseList(text, kind.read) : undefined;

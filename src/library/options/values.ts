@@ -9,6 +9,7 @@ import type { MaxFailures } from '../../base/records/failure-limit.ts';
 import { isRunId, isHex256 } from '../../base/records/ids.ts';
 
 export interface ValueKind<T> {
+  /** The word that stands for the value in help, such as N in `--workers N`. */
   readonly placeholder: string;
   /** What is accepted, as a noun phrase: "a whole number from 1 to 256". */
   readonly accepts: string;
@@ -187,6 +188,7 @@ export const plainValue = (value: Amount | ColumnReference | undefined): number 
 
 /**
  * Accepts either one value for all items, or `{name}` to read each item's value from that column.
+ * `cell` parses the values in the column.
  */
 export const orColumn = <T extends Amount>(
   kind: ValueKind<T>,

@@ -11,9 +11,17 @@ import { isAtOrBelow } from '../../base/strings/paths.ts';
 import { splitOperands } from './groups.ts';
 import type { Parsed } from './parse.ts';
 
+/**
+ * Whether the word is a relative path that exists from the current directory, and is not a
+ * directory.
+ */
 const isFileHere = (word: string): boolean =>
   !isAbsolute(word) && namesFile(word) && !namesFile(`${word}/`);
 
+/**
+ * Warns about an argument that names a file relative to the current directory, because the command
+ * resolves it against its --workdir instead.
+ */
 const argumentWarnings = (command: readonly string[]): string[] => {
   const word = command.slice(1).find(isFileHere);
   if (word === undefined) return [];

@@ -30,7 +30,11 @@ export interface DependenciesContext {
    * contains (rerun-decisions.ts).
    */
   readonly mark: (kind: RequiredMarker) => Promise<void>;
-  /** Checks whether an existing `--makes` path holds another item's result. */
+  /**
+   * Returns a function that checks whether an existing `--makes` path holds another item's result.
+   * The check may have to wait for the input scan; `isOver` tells it that the attempt has been
+   * abandoned, so that it can stop waiting.
+   */
   readonly conflictOf?: (lease: Lease, isOver: () => boolean) => ConflictOf;
   /** Resolves when it is known which results are outdated, or when the signal is aborted. */
   readonly beforeScan?: (signal: AbortSignal) => Promise<void>;
@@ -43,8 +47,9 @@ export interface RecorderContext {
 }
 
 /**
- * Returns the attempt's dependencies. Call this when the command has ended. With `mayWait`, the
- * check for changed programs may be delayed so that several attempts can share it.
+ * Returns the attempt's dependencies. Call this when the command has ended, with `hasFailed` set if
+ * it failed. With `mayWait`, the check for changed programs may be delayed so that several attempts
+ * can share it.
  */
 export type DependenciesAtEnd = (
   mayWait: boolean,
@@ -72,7 +77,11 @@ export class DependencyRecorder {
     this.dependencies = dependencies;
   }
 
-  /** Await this before the command starts. */
+  /**
+   * Starts tracking an attempt's dependencies. Await this before the command starts. `opened` is
+   * the item's input. `editedOutput` lists the `--makes` paths of earlier pipeline steps that were
+   * edited after their commands ran, which must be tracked like the paths in the command.
+   */
   async begin(
     lease: Lease,
     opened: { readonly path: string },
@@ -134,6 +143,10 @@ export class DependencyRecorder {
     return checked;
   }
 
+  /**
+   * Returns the programs that the attempt must record because they differ from those of the
+   * revision. Also warns, once per program, if one has changed during this run.
+   */
   private differing(run: readonly Program[]): Program[] {
     const recorded = this.dependencies.programs();
     // The revision may have been recorded before `--setup` ran, and the setup can add or rebuild

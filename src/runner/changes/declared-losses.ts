@@ -89,6 +89,8 @@ class DeclaredPathChecker {
   ): Promise<Loss | null> {
     const { item, result } = completion;
     const { declaredBy, faultOf, isExpandable } = this.job;
+    // `made` is the attempt's record of the path. It is undefined if the attempt did not record
+    // one.
     const made = result.made?.find((each) => each.template === template);
     const problem = made && (await faultOf(made));
     // Nothing is lost if the recorded path is intact. An unrecorded path is skipped if the template
@@ -96,6 +98,7 @@ class DeclaredPathChecker {
     // have to create it.
     if (problem === null || (made === undefined && (!isExpandable || result.cause !== undefined)))
       return null;
+    // Only paths of kind 'own' can be lost: those that this item must create outside `{out}`.
     const paths = declaredBy(result, item)
       .filter((each) => each.template === template && each.kind === 'own')
       .map(({ path }) => path);
@@ -150,6 +153,7 @@ class DeclaredPathChecker {
   }
 }
 
+/** The inputs of the search for lost `--makes` paths. */
 export interface DeclaredSearch {
   readonly epoch: string;
   /** All revisions of the job. The last one has the current declarations. */
@@ -206,6 +210,7 @@ export const withDeclaredLosses = async (
   const check = async ({ ending, state }: FoundCompletion): Promise<void> => {
     const { item, token, result } = ending;
     const checked = [await checker.checkNarrowedDeclaration(ending, declared.makes)];
+    // `round` is the ledger's name for the item's revision.
     for (const template of declared.makes)
       checked.push(await checker.lossOf(ending, state?.round ?? 0, template));
     const found = checked.filter((loss) => loss !== null);

@@ -18,13 +18,16 @@ import type { RevisionRequest } from '../ledger/rules/revisions.ts';
 import { hasResult, isSelected } from '../ledger/rules/selection.ts';
 import type { LedgerPorts } from '../ledger/types.ts';
 
+/** The fields that show which input an item stands for. */
 interface Identity {
   readonly item: string;
   readonly name?: string | null | undefined;
+  /** Identifies the item's input file, regardless of its content. */
   readonly origin?: string | undefined;
   readonly parameters?: ItemState['parameters'];
 }
 
+/** The item that wants to write a path. Its counters show whether it has run before. */
 type Claimant = Identity & Partial<Pick<ItemState, 'attempts' | 'interruptions' | 'losses'>>;
 
 interface Owner extends Identity {
@@ -32,6 +35,7 @@ interface Owner extends Identity {
   /** An absolute path. */
   readonly path: string;
   readonly startedAt: number;
+  /** The path's name and state, as the owner's attempt recorded them. */
   readonly made: Omit<MadePath, 'template'>;
 }
 
@@ -42,6 +46,7 @@ interface LastAttempt {
    */
   readonly items: readonly string[];
   readonly startedAt: number;
+  /** Whether the attempt recorded output at this path. */
   readonly hasOutput: boolean;
 }
 
@@ -63,6 +68,7 @@ const isSameInput = (one: Identity, other: Identity): boolean =>
     ? one.origin === other.origin
     : one.name === other.name;
 
+/** Serializes an item's values for comparison, omitting the one that is its input file. */
 const valuesText = ({ parameters }: Identity): string =>
   JSON.stringify(valuesOf(parameters).filter((value) => !('origin' in value)));
 
@@ -189,6 +195,10 @@ export class DeclaredOwners {
     return isSelected(state, shard?.selection ?? 0) ? 'selected' : 'set-aside';
   }
 
+  /**
+   * Reads the ledger transactions added since the last call, and updates the maps. Concurrent calls
+   * run one after another.
+   */
   private read(): Promise<void> {
     const earlier = this.reading;
     this.reading = (async () => {

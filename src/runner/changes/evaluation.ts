@@ -46,6 +46,7 @@ export interface EvaluationInputs extends LossSearch, Pick<Comparison, 'programs
 
 export interface ResultsEvaluation extends FinishedFacts, JobRevision {
   readonly paths: JobPaths;
+  /** The files and programs that changed or are in doubt, by item. */
   readonly verdicts: Map<string, RerunDecision>;
 }
 

@@ -63,8 +63,9 @@ export const markLimits = async (
 };
 
 /**
- * Returns the current limits and the time when they took effect, or null if they have never
- * changed. `current` defaults to the last run's limits.
+ * Returns the current limits (`today`) and the time when they took effect (`sinceMs`), or null if
+ * they have never changed. `current` defaults to the last run's limits. If it differs from them, it
+ * has not taken effect yet, so `sinceMs` is Infinity.
  */
 export const readChangedLimits = async (
   { directory }: Pick<ReadPorts, 'directory'>,

@@ -17,7 +17,8 @@ const MARGIN_MS = 100;
 /**
  * Returns the warning, or null if no neighbouring file is newer. A source code file is reported if
  * it is newer than the oldest reused result. Any other file must be newer than all results, because
- * it might be the output of one of the commands.
+ * it might be the output of one of the commands. `until` holds, for each shard, the number of the
+ * last transaction to read.
  */
 export const checkNewerNeighbours = async (
   ports: Parameters<typeof visitCompletions>[0],
@@ -29,6 +30,7 @@ export const checkNewerNeighbours = async (
   let [firstMs, lastMs] = [Infinity, -Infinity];
   for (const shard of states)
     await visitCompletions(ports, [shard], until, ({ ending: { result }, state }, paths) => {
+      // Inputs and recorded paths are already checked for changes, so they need no warning.
       for (const { name = '' } of [result, ...paths]) unnamed.delete(name);
       const { startedAt = Infinity, durationMs } = result;
       if (startedAt < Infinity) lastMs = Math.max(lastMs, startedAt + durationMs + MARGIN_MS);

@@ -11,7 +11,9 @@ import { hasResult } from '../ledger/rules/selection.ts';
 type Writer = Pick<AttemptResult, 'name' | 'startedAt'>;
 
 export interface WriterSources {
+  /** Calls its argument for each finished attempt of the job. */
   readonly visit: (visit: (found: FoundCompletion) => void) => Promise<void>;
+  /** Expands the current `--makes` templates for an attempt. */
   readonly declaredBy: (result: AttemptResult, item: string) => DeclaredPath[];
   /**
    * Returns the item that most recently started a command with this `--makes` path. It comes from
@@ -27,6 +29,7 @@ interface Attempts {
    * attempt ran without that option.
    */
   readonly last: Map<string, { readonly item: string; readonly startedAt: number }>;
+  /** For each item that has a result, the attempt that produced it. */
   readonly done: Map<string, Writer>;
 }
 
@@ -43,6 +46,11 @@ export class OutputWriters {
     return (last.get(path)?.startedAt ?? 0) > startedAt;
   }
 
+  /**
+   * Determines why a path no longer matches an attempt's record. It counts as 'edited' by the user
+   * if no other item wrote it last. Otherwise it is 'other-version' if the writer is another
+   * version of the same input, and 'overwritten' if the writer is any other item.
+   */
   async causeOfChange(
     path: string,
     { item, result }: CompletionRecord,

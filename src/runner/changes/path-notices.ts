@@ -46,6 +46,7 @@ export const timeMarksOf = (
 /** The paths in the commands of the job's first few items. */
 export interface PathSample {
   readonly paths: readonly FoundPath[];
+  /** The files that the commands write by redirection. */
   readonly targets: readonly RedirectTarget[];
   /** All the sampled items are done, so their output should exist. */
   readonly expectsAll: boolean;
@@ -71,7 +72,8 @@ export interface ExaminedPaths {
 /**
  * Whether a nonexistent path is a prefix for output files rather than input files. For example,
  * `tool -o out/a` may write `out/a.bam`. The files with that prefix (`similar`) count as output if
- * they are all newer than the job.
+ * they are all newer than the job. A path that is the same for every item (it has no `place`) never
+ * qualifies.
  */
 const isPrefixOfOutput = async (
   { place, kind, similar = [] }: FoundPath,
@@ -82,6 +84,7 @@ const isPrefixOfOutput = async (
   return true;
 };
 
+/** Splits the sampled paths into possible inputs and output, and checks the output for changes. */
 export const examinePaths = async (
   { paths, targets, expectsAll }: PathSample,
   job: JobPaths,

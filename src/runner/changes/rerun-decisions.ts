@@ -70,9 +70,17 @@ export type RequiredMarker = DependencyMarker | 'patterns';
 /** How many results are compared concurrently. */
 const BATCH = 32;
 
+/**
+ * Whether the path changed while the command ran, or is a directory too large to list. Either may
+ * need a warning, because a comparison cannot show that the result is up to date.
+ */
 export const mayBeDoubted = ({ during, directory }: ComparedPath): boolean =>
   during === 'changed' || directory?.unlisted === true;
 
+/**
+ * Creates the marker directory for `kind`. Where a record needs a capability that older releases
+ * lack, this marks the job as requiring it.
+ */
 export const markDependencies = async (
   { directory }: Pick<Ports, 'directory'>,
   epoch: string,
@@ -128,6 +136,7 @@ const exemptIn = (
     kind === 'own' ? exemptBy(absolute(path), recorded, absolute) : [absolute(path)],
   );
 
+/** Whether an earlier revision had a `--makes` value that the last one lacks. */
 const dropsDeclaration = (revisions: readonly RevisionRequest[]): boolean =>
   revisions
     .flatMap(({ declared }) => declared?.makes ?? [])
@@ -262,6 +271,11 @@ const classifyItem = (
   return { isDone: state?.phase !== 'failed', isSelected: isSelected(state ?? {}, selection) };
 };
 
+/**
+ * Compares each finished attempt's programs and paths with the current ones. Differing paths are
+ * evaluated only after all attempts have been read, because one item's record can show that a path
+ * of another item is output.
+ */
 export const readRerunDecisions = async (
   ports: Ports,
   states: readonly ShardState[],
@@ -303,6 +317,7 @@ export const readRerunDecisions = async (
     const differing = (await now.differing(paths)).filter(
       ({ name }) => !declared.some((path) => isAtOrBelow(now.absolute(name), path)),
     );
+    // `round` is the ledger's name for the item's revision.
     const { round: number = 0 } = found.state ?? {};
     rule.noteWrites(paths, differing, number);
     const edited = editedPrograms([...revision.programs, ...(result.programs ?? [])], programs)

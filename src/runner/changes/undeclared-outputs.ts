@@ -23,6 +23,10 @@ const firstOf = (names: Iterable<string>): string | null => {
   return printable(escapeRawBytes(first)) + (more.length === 0 ? '' : ` (and ${more.length} more)`);
 };
 
+/**
+ * Whether the path was written while the command ran (`during`), and comes from the item's values
+ * (`place`) instead of being common to all items.
+ */
 const isWritten = ({ during, place }: ComparedPath): boolean =>
   during !== undefined && place !== undefined;
 
@@ -80,6 +84,10 @@ export class WrittenPaths {
   }
 }
 
+/**
+ * Visits the finished attempts whose ledger records may contain one of the strings in `mentioning`.
+ * This only narrows the search, so `visit` must check each attempt itself.
+ */
 const visitMentioning = async (
   ports: ReadPorts,
   states: readonly ShardState[],
@@ -94,6 +102,7 @@ const unselectedIn = (states: readonly ShardState[]): Set<string> => {
   const keys = new Set<string>();
   for (const { items, selection, earlier, setAside } of states) {
     for (const item of setAside) keys.add(item);
+    // `earlier` counts the shard's items that have a result but are outside the selection.
     if (earlier === 0) continue;
     for (const [item, state] of items.doneWhere())
       if (!isSelected(state, selection)) keys.add(item);
@@ -101,6 +110,7 @@ const unselectedIn = (states: readonly ShardState[]): Set<string> => {
   return keys;
 };
 
+/** Identifies the input of an attempt. All versions of one input have the same identity. */
 const identityOf = ({ origin, name }: AttemptResult): string | undefined => origin ?? name;
 
 /**

@@ -106,13 +106,22 @@ export type LedgerDecision =
 
 /** What the ledger records of a failure, in addition to its reason. */
 interface FailureDetails {
+  /** The item must not be retried, even if it has attempts left. */
   readonly final: boolean;
   /** Overrides `maxAttempts`. */
   readonly limit?: number;
+  /** The command's own error message, taken from its output. */
   readonly said?: string;
+  /** Absent if the attempt failed before its command started. */
   readonly result?: AttemptResult;
 }
 
+/**
+ * The ledger operations that the commit path uses. `beginCommit` is step 2 of a success: it takes
+ * the record's digest, with either the record's text (`sealed`) or, if that is too large, a summary
+ * (`result`). `finishCommit` is step 6. `complete` marks an item done without a record, and
+ * `accept` records an attempt for `--touch`.
+ */
 interface CommitLedger {
   complete(lease: LeaseName, result: AttemptResult): Promise<LedgerDecision>;
   beginCommit(
@@ -133,6 +142,7 @@ interface CommitLedger {
 export interface CommitContext {
   readonly epoch: string;
   readonly options: { readonly maxAttempts: number; readonly memberTtlMs: number };
+  /** The result store in the output directory. It is unrelated to an exploration's corpus. */
   readonly corpus: ResultPort;
   readonly ledger: CommitLedger;
   readonly clock: Clock;
@@ -141,6 +151,7 @@ export interface CommitContext {
    * longer happen.
    */
   readonly awaitValidProof: () => Promise<void>;
+  /** Step 4: with --feedback, adds the item's output files to the job as new items. */
   readonly adopt: (item: string, files: readonly OutputFile[]) => Promise<void>;
 }
 
@@ -179,6 +190,10 @@ interface Unfinished {
   readonly hasStage: boolean;
 }
 
+/**
+ * Whether stdout or stderr was too long to keep in memory, and was written ("spooled") to the
+ * stage.
+ */
 export const hasSpool = (result?: CommandResult): boolean =>
   (result?.spooled?.stdout ?? result?.spooled?.stderr ?? null) !== null;
 
@@ -244,7 +259,8 @@ export class CommitPath {
 
   /**
    * Stores an attempt in which no command ran (`--touch`), reusing the output of the record
-   * `earlier`. Returns an error message, or null on success.
+   * `earlier`. If that is null, the item is marked done without a record. Returns an error message,
+   * or null on success.
    */
   async accept(
     lease: Lease & ItemInput,
@@ -482,6 +498,10 @@ export class CommitPath {
     return decision;
   }
 
+  /**
+   * Whether a record must be published: the attempt has output, or an earlier record in a result
+   * table must be overridden.
+   */
   async #getsRecord({ lease, needsRecord }: CommittableAttempt): Promise<boolean> {
     const { corpus } = this.#context;
     if (needsRecord) return true;

@@ -20,7 +20,11 @@ import { isFailedSync } from './stage-errors.ts';
 import { parentOf } from '../../base/strings/paths.ts';
 import type { ContentName } from '../../base/records/result.ts';
 
-/** 'unreliable': the name is taken by a file whose data is wrong, or may not be on the disk. */
+/**
+ * The state of a name in the store. 'durable' means that the right content is on the disk.
+ * 'unreliable' means that the name is taken by a file whose data is wrong, or may not be on the
+ * disk.
+ */
 type Found = 'durable' | 'absent' | 'unreliable';
 
 export class ContentStore {
@@ -68,8 +72,10 @@ export class ContentStore {
   }
 
   /**
-   * Verifies an existing file, and syncs it. The sync is needed because releases that wrote format
-   * 2 did not sync the long output of failed commands.
+   * Verifies the file at `target`, waiting up to `timeoutMs` for it to become visible. A correct
+   * file gets the timestamp of `source`, so that a scratch file system does not purge it as old. It
+   * is also synced, because releases that wrote format 2 did not sync the long output of failed
+   * commands.
    */
   async #checkExisting(
     source: FilePath,
@@ -120,7 +126,10 @@ export class ContentStore {
     );
   }
 
-  /** Returns false if another process stored the content first, after which `source` may be gone. */
+  /**
+   * Links or copies `source` to `target`. Returns false if another process stored the content
+   * first, after which `source` may be gone.
+   */
   async #add(
     source: FilePath,
     target: string,

@@ -22,6 +22,10 @@ export class FlatFiles {
     this.#directories = new Directories(files);
   }
 
+  /**
+   * Copies each file from `files/` into its `folder`, unless it is already there. A file whose
+   * content is missing from `files/` is skipped.
+   */
   async expose(exposed: readonly ExposedFile[]): Promise<void> {
     await Promise.all(exposed.map((file) => this.#place(file)));
     await this.#directories.sync();
@@ -37,7 +41,8 @@ export class FlatFiles {
       const makeCopy = (): Promise<string | null> =>
         this.#files.copyTemporary(parentOf(source), source, file);
       let copy = await makeCopy();
-      // Another master has stored the content, and this client may not see it yet.
+      // If the copy failed, another master may have stored the content so recently that this client
+      // cannot see it yet. Wait for it, and try again.
       const found = copy ?? (await this.#files.hash(source, file.bytes, VISIBILITY_TIMEOUT_MS));
       if (typeof found === 'object' && found.kind === 'content') copy = await makeCopy();
       if (copy !== null) await this.#files.replace(copy, target);

@@ -20,6 +20,7 @@ import { mapConcurrently } from '../../base/async/concurrency.ts';
 
 export interface OutputBudgets {
   readonly outputFilesMax: number;
+  /** The limit on the total size of the files in {out}. */
   readonly outBytesMax: number;
   /** The limit of a single file, if output files become items. */
   readonly outputFileBytesMax: number;
@@ -29,6 +30,7 @@ export interface StagedAttempt {
   readonly epoch: string;
   readonly item: string;
   readonly token: number;
+  /** The attempt's {out} directory, relative to the output directory. */
   readonly out: string;
   readonly hashed: HashedFiles;
   /** Creates the directory in which symbolic link targets are staged, and returns its path. */
@@ -52,6 +54,7 @@ const recordedBytesOf = ({ name, nameBase64 = '' }: Name): number =>
 const about = (name: string, what: string): string =>
   name === '' ? `{out} ${what}` : `${elideLongPath(JSON.stringify(name))} in {out} ${what}`;
 
+/** Describes the first limit that the files exceed, or returns null. */
 const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): string | null => {
   const { outputFilesMax, outBytesMax, outputFileBytesMax } = budgets;
   if (files.length > outputFilesMax)
@@ -65,7 +68,7 @@ const exceededLimit = (files: readonly OutputFile[], budgets: OutputBudgets): st
 
 /**
  * Writes a symbolic link's target path to a regular file, which is then stored like any other
- * output.
+ * output. Returns that file's content, or why the link cannot be kept.
  */
 const stageLink = async (
   files: OutputFiles,

@@ -107,6 +107,7 @@ export class ResultFiles {
     return true;
   }
 
+  /** Whether the record may be replaced: it comes from an earlier attempt or from another job. */
   #isEarlier({ epoch, token }: Result, than: number): boolean {
     if (isFaultInjected('older-result-kept')) return false;
     return epoch !== this.#epoch || token < than;
@@ -121,7 +122,7 @@ export class ResultFiles {
 
   /**
    * Parses a record. Returns null if it is incomplete (for example, truncated) or belongs to
-   * another item.
+   * another item. Throws E_RECORD if its format is unknown to this release.
    */
   #open(path: string, item: string, bytes: Uint8Array | null): Result | null {
     const opened = bytes === null ? null : openResult(bytes);

@@ -56,6 +56,7 @@ export interface ResultStoreOptions {
   readonly onPublished?: ((recordSha256: string, result: Result) => void) | undefined;
 }
 
+/** How many lines of a result table are parsed before yielding to the event loop. */
 const LINES_PER_TURN = 256;
 
 /**
@@ -65,6 +66,7 @@ const LINES_PER_TURN = 256;
 const openUnlessBuilt = (record: Uint8Array, value?: Result): ReturnType<typeof openResult> =>
   value === undefined ? openResult(record) : { ok: true, value, digest: value.digest };
 
+/** The public methods are documented in `ResultPort` (base/ports/results.ts). */
 export class ResultStore implements ResultPort {
   readonly #files: OutputFiles;
   readonly #options: ResultStoreOptions;
@@ -220,6 +222,8 @@ export class ResultStore implements ResultPort {
       this.#tableNames = null;
       throw error;
     }));
+    // Another job's table may have a line for any item. This job's tables can have one only if the
+    // item was leased before.
     if (names.some((name) => !isTableName(name, this.#options.epoch))) return true;
     return wasGrantedBefore && (this.#tables !== null || names.length > 0);
   }

@@ -46,6 +46,10 @@ export const elideLongPath = (path: string): string =>
         '',
       );
 
+/**
+ * A staged file changed after the command ended. `isOfCommand` attributes the error to the command
+ * rather than the disk, so that only the attempt fails.
+ */
 export const changedOutput = (path: string): FlockstepError =>
   new FlockstepError(
     'E_STORE',

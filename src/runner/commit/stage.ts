@@ -101,17 +101,23 @@ export class StagingArea {
     return this.#files.hostPath(out);
   }
 
+  /**
+   * Returns the path, on this host, at which a pipeline step will create the attempt's input
+   * directory, and registers it for removal with the stage.
+   */
   input(item: string, token: number): string {
     const path = this.#layout.input(item, token);
     this.#knownOf(item, token).made.push(path);
     return this.#files.hostPath(path);
   }
 
+  /** Registers paths that flockstep created in the stage. `names` are relative to the stage. */
   noteMade(item: string, token: number, names: readonly string[]): void {
     const { made } = this.#knownOf(item, token);
     for (const name of names) made.push(`${this.#layout.attempt(item, token)}/${name}`);
   }
 
+  /** Returns what `takeInventory` (inventory.ts) needs to list and hash the stage's files. */
   partsOf(item: string, token: number): Pick<StagedAttempt, 'out' | 'hashed' | 'makeLinks'> {
     const { hashed } = this.#knownOf(item, token);
     const links = this.#layout.links(item, token);
@@ -204,6 +210,7 @@ export class StagingArea {
     await this.#files.syncDirectory(parentOf(attempt));
   }
 
+  /** Syncs and hashes the long output streams. A stream without a readable file yields null. */
   async spooled(item: string, token: number): Promise<SpooledStreams> {
     const { hashed } = this.#knownOf(item, token);
     const digestOf = async (stream: 'stdout' | 'stderr'): Promise<SpooledStreams['stdout']> => {
@@ -290,6 +297,8 @@ export class StagingArea {
         await this.#keepStreams(stage, keep);
       await this.#files.removeTree(stage, stage === attempt ? [...made, ...hashed.paths] : []);
     };
+    // The first attempt has no predecessors, so if this master created its stage, there is no need
+    // to list the parent directory.
     const isOnlyStage = token === 1 && made.length > 0;
     for (const stage of isOnlyStage ? [attempt] : await this.#stagesUpTo(item, token))
       await this.#withRemovalSlot(() => remove(stage)).catch(ignorePermanentError);
@@ -310,6 +319,7 @@ export class StagingArea {
     const { owner } = this.#layout;
     const isRemoved = (name: string): boolean => {
       const other = name.startsWith(item) ? parseStageName(name) : null;
+      // `owner` identifies the job. It is empty in the names of stages from earlier releases.
       return other !== null && other.token <= token && [owner, ''].includes(other.owner);
     };
     const layouts = [this.#layout, ...earlierStageLayouts(owner)];

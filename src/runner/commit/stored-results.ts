@@ -27,6 +27,7 @@ export class StoredResultFiles implements StoredResults {
     );
   }
 
+  /** Returns the stored file's path on this host, or null if it is missing or damaged. */
   pathOf({ sha256, bytes }: OutputFile): Promise<string | null> {
     const path = outputLayout.file(sha256);
     return this.#find(path, async () => {

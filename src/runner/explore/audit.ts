@@ -23,8 +23,13 @@ import { CoverageMap } from './rules/coverage-map.ts';
 export type KeptFiles = ReadonlyMap<string, ReadonlySet<string>>;
 
 export interface CoverageAudit {
+  /** The number of valid entries that were replayed. */
   readonly entries: number;
   readonly contents: KeptFiles;
+  /**
+   * The error that stopped the replay, if any. These are findings of `verify`, not crashes or
+   * hangs.
+   */
   readonly findings: readonly InspectionFinding[];
 }
 

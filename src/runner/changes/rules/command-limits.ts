@@ -15,8 +15,9 @@ import type { StoredFailure } from '../../../base/records/items/failure-reasons.
  */
 export interface CommandLimits {
   readonly acceptExit: AcceptedEnds;
+  /** In milliseconds. */
   readonly timeout: number | null;
-  /** 0 unless the limit is enforced. */
+  /** In bytes. 0 unless the limit is enforced. */
   readonly memory: number | null;
 }
 
@@ -42,6 +43,7 @@ const limitReachedBy = ({ result, failure }: FinishedAttempt): LimitName | null 
   return result.cause === 'memory' && isOwn ? 'memory' : null;
 };
 
+/** Like `findLimitMismatch`, for an attempt that was killed at the limit `name`. */
 const mismatchAtLimit = (
   { result, failure }: FinishedAttempt,
   name: LimitName,
@@ -60,6 +62,7 @@ const mismatchAtLimit = (
   return `--accept-exit ${isDone ? 'no longer' : 'now'} includes ${name}`;
 };
 
+/** Like `findLimitMismatch`, for an attempt that succeeded without being killed. */
 const mismatchOfDone = (
   result: AttemptResult,
   current: CommandLimits,

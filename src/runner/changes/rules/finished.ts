@@ -16,8 +16,11 @@ export type LimitMismatches = ReadonlyMap<
 >;
 
 export interface FinishedFacts extends Pick<JobRevision, 'changes'> {
+  /** The items whose files or programs have changed, or may have. */
   readonly verdicts: RerunDecisions;
+  /** The items whose output is no longer intact. */
   readonly losses: LostAttempts;
+  /** The items that would have ended differently under the current limits. */
   readonly misfits: LimitMismatches;
 }
 

@@ -17,16 +17,21 @@ export interface ComparedAttempt extends RerunDecision {
   /** The item is in the current selection, so warnings about it are relevant. */
   readonly isSelected: boolean;
   readonly revision: number;
+  /** Paths that no longer match their record. */
   readonly differing: readonly ComparedPath[];
   /**
    * Paths that still match their record but may need a warning, because they changed while the
    * command ran or were too large to compare.
    */
   readonly same: readonly ComparedPath[];
+  /** Paths that the command read and that no longer exist. */
   readonly missing: readonly ComparedPath[];
 }
 
-/** Paths of these kinds are classified from the command line alone, so attempts do not record them. */
+/**
+ * Paths of these kinds are classified from the command line alone, so attempts do not record them.
+ * Each kind is also a `PathReason`, and path-classes.ts explains it.
+ */
 const COMMAND_LINE_KINDS: ReadonlySet<PathKind | null> = new Set([
   'input',
   'program',
@@ -39,6 +44,7 @@ const COMMAND_LINE_KINDS: ReadonlySet<PathKind | null> = new Set([
   'searched',
 ] as const);
 
+/** Prepares a name for display, showing each shell expansion in it as `$…`. */
 const classified = (name: string, reason: PathReason): ClassifiedPath => ({
   name: escapeRawBytes(name.replaceAll(EXPANDED, '$…')),
   reason,
@@ -111,6 +117,8 @@ export class JobPaths {
     return paths.flatMap(({ name, place, kind, similar = [] }) => {
       if (kind !== null && COMMAND_LINE_KINDS.has(kind)) return classified(name, kind);
       if (this.isOutput(name)) return classified(name, 'created');
+      // `similar` lists related files that the command line does not name: those that start with a
+      // nonexistent name, or those in a directory that look like output.
       const unknown = similar.filter((each) => !this.isOutput(each));
       if ((kind ?? 'absent') === 'absent' && unknown.length > 0)
         return classified(`${name}.*`, 'prefix');
@@ -119,6 +127,8 @@ export class JobPaths {
       if (kind !== 'file' && kind !== 'directory') return classified(shown, kind);
       const exception = this.exceptions.get(name);
       if (exception !== undefined) return classified(shown, exception);
+      // A path without a `place` is the same for all items, so any attempt can have recorded it. An
+      // item's own path was recorded unless `--makes` declared it at the time.
       const lacksRecord =
         keepsResults &&
         (place === undefined ? !this.rule.isRecorded(name) : isWithinAny(this.undeclared, name));

@@ -154,7 +154,10 @@ export class PathRule {
     }
   }
 
-  /** Call this with the last attempt of each item that ran the current command. */
+  /**
+   * Registers which items name each written path, and which places a done item left unchanged. Call
+   * this with the last attempt of each item that ran the current command.
+   */
   noteReads(item: string, paths: readonly ComparedPath[], isDone: boolean): void {
     for (const { name, during, place, file } of paths) {
       const items = this.written.get(name);
@@ -197,6 +200,8 @@ export class PathRule {
     if (isOwn && (this.createdPlaces.has(place) || isWithinAny(this.createdMembers, place)))
       return 'created';
     if (!this.unchangedSinceWrite.has(name)) return 'edited';
+    // Rule 5. A path converted from the record of an earlier release is treated as output instead
+    // (base/records/legacy/named-files.ts).
     return path.isOfEarlierRelease === true ? 'created' : 'doubted';
   }
 
@@ -214,6 +219,7 @@ export class PathRule {
     return names.filter((name) => !names.some((other) => name.startsWith(`${other}/`)));
   }
 
+  /** Whether a command created this path, or a directory above it. */
   isCreated(name: string): boolean {
     return isWithinAny(this.created, name);
   }
