@@ -28,6 +28,7 @@ const MARGIN_MS = 5_000;
 
 type Ports = Pick<MasterPorts, 'directory' | 'clock' | 'log' | 'outages' | 'versions'>;
 
+/** An item whose output may have been damaged by a delayed write from a command on this master. */
 interface Suspect {
   readonly input: NewItem;
   /** When this host reached the server again, in Unix milliseconds. */
@@ -50,6 +51,7 @@ export class LateWrites {
     return this.suspects.size > 0;
   }
 
+  /** Remembers an item whose command was killed with a write possibly still in flight. */
   add(item: string, input: ItemInput): void {
     const { clock, outages } = this.ports;
     const reconnectedAt = clock.wall() - (outages?.sinceLastMs ?? Infinity);
@@ -112,6 +114,7 @@ export class LateWrites {
     return true;
   }
 
+  /** Returns the suspects that are done, and whose output is known to be undamaged. */
   private async findIntact(ledger: Ledger, ports: Ports): Promise<Set<string>> {
     const intact = new Set<string>();
     await visitFinishedItems(
@@ -128,7 +131,9 @@ export class LateWrites {
 
   private async isIntact({ reconnectedAt }: Suspect, result: AttemptResult): Promise<boolean> {
     const { startedAt = Infinity, durationMs, made = [] } = result;
-    // If the paths were recorded after the late write, comparing them would not reveal the damage.
+    // The attempt must have ended before this host reconnected. Otherwise the sizes and mtimes of
+    // its paths may have been recorded after the late write, and comparing them with the current
+    // ones would not reveal the damage.
     if (startedAt + durationMs + MARGIN_MS > reconnectedAt) return false;
     for (const path of made)
       if ((await this.ports.versions?.faultOfMade(path)) !== null) return false;

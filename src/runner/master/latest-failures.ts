@@ -12,7 +12,10 @@ const FAILURES_MAX = 10;
 
 export class LatestFailures {
   private recent: readonly (Omit<Failure, 'agoMs'> & { readonly atMs: number })[] = [];
-  /** The number of the last failure collected from each member, by member ID. */
+  /**
+   * The sequence number of the last failure collected from each member, by member ID (incarnation).
+   * A member keeps reporting its latest failures, so this prevents duplicates.
+   */
   private readonly lastNumbers = new Map<string, number>();
 
   collect(

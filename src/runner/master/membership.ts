@@ -26,14 +26,18 @@ export interface Membership extends MemberContext {
 export interface ListedJob {
   readonly epoch: string;
   readonly selector: Selector;
+  /** Gives access to the job's inputs. */
   readonly corpus: InputPort;
+  /** Stores a result for an item without running its command. */
   readonly accept: CommitPath['accept'];
 }
 
 export interface MasterControl extends LifecycleControl {
   /** @internal Hooks for `--touch`, which runs a single master that stops after `apply`. */
   readonly touch?: {
+    /** Called for each input that the scan finds or rejects. */
     readonly note: (entry: ScanEntry) => void;
+    /** Called once all inputs are in the ledger, to accept the existing results. */
     readonly apply: (job: ListedJob) => Promise<void>;
   };
   /**

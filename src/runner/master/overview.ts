@@ -41,7 +41,10 @@ export interface SeenOverview {
 /** The interval at which root rewrites the overview. */
 export const overviewPauseMs = (beatMs: number): number => Math.max(WRITE_MS_MIN, beatMs);
 
-/** Reads an overview whose name is known to exist. Returns null if it is gone or damaged. */
+/**
+ * Reads an overview that is known to have existed, so the directory need not be listed first.
+ * Returns null if it is gone or damaged.
+ */
 export const readOverviewAgain = (
   directory: Pick<SharedDirectory, 'examine'>,
   { epoch, view }: Pick<View, 'epoch' | 'view'>,
@@ -87,6 +90,7 @@ export class OverviewWriter {
    * full.
    */
   private readonly shown = new Map<number, StatusReport>();
+  /** True once `close` was called or a write has failed permanently. */
   private hasFailed = false;
   /**
    * The heartbeat interval announced in the overview, and when it last equalled the interval
@@ -174,6 +178,10 @@ export class OverviewWriter {
     return this.beat.ms;
   }
 
+  /**
+   * Builds a member's row from its register, and adds its new failures to the job's list. `hungry`
+   * is the number of its idle workers, and `shown` is the status that it publishes for display.
+   */
   private row({ rank, incarnation, host }: View['members'][number], now: number): Row {
     const { own, peers, rank: ownRank } = this.membership;
     const frame = rank === ownRank ? own.current : peers.get(rank).frame;

@@ -16,6 +16,9 @@ import type { CommandCode } from './job-work.ts';
 import { JobRunner } from './job-runner.ts';
 import { LateWrites } from './late-writes.ts';
 
+/**
+ * Makes the stop signals of `control` also fire when a stop request is found in the request log.
+ */
 const withStops = (
   control: MasterControl,
   { leave, drain, now }: RequestFollower,

@@ -14,6 +14,7 @@ import {
 import { DESPITE_QUIET } from '../../base/ports/log.ts';
 
 export class StartNotices {
+  /** This master's context in the first view that it worked in. */
   private readonly firstMembership: Membership;
   /**
    * The items that were already waiting for a retry when this master started, each with the token

@@ -64,6 +64,7 @@ interface Root {
   readonly steering: Steering;
 }
 
+/** The position in the request log up to which the ledger reflects the requests. */
 const appliedBy = ({ job }: Root): number | undefined => job.opened?.ledger.selector.applied;
 
 /**
@@ -78,6 +79,10 @@ const request = async (root: Root, { position }: ControlRequest): Promise<Proced
   return { ok: true, result: answer(root, position) };
 };
 
+/**
+ * Builds the reply for the request at `position`: its effect, or `busy` if it has not been applied
+ * yet. `positions` holds the latest transaction number of each ledger shard.
+ */
 const answer = ({ steering, job }: Root, position: number): ControlApplied => {
   if (steering.followed.applied < position) return { status: 'busy', positions: [] };
   const effect = steering.effects.get(position) ?? {};
@@ -86,6 +91,7 @@ const answer = ({ steering, job }: Root, position: number): ControlApplied => {
   return { status: 'applied', positions, ...(fits ? effect : {}) };
 };
 
+/** Stores a pause or resume request, and waits a limited time for the other masters to obey it. */
 const pause = async (
   root: Root,
   { paused }: ControlPause,

@@ -46,6 +46,12 @@ const EFFECTS_MAX = 256;
 const PAUSED = 'the job is paused: no new commands will start until you run `flockstep resume`';
 const RESUMED = 'the job is resumed';
 
+/**
+ * A master's progress through the request log, as published in its register. The three numbers are
+ * positions in the log. The master has read the log up to `seen`, starts no command that a stop or
+ * pause up to `obeyed` forbids, and has caught up with the ledger changes of the item requests up
+ * to `applied`.
+ */
 type Followed = Required<Omit<NonNullable<Frame['steering']>, 'cancels'>>;
 
 const FOLLOWED_KEYS = ['paused', 'seen', 'obeyed', 'applied'] as const;
@@ -60,12 +66,14 @@ const evicted = (): never => {
 };
 
 export class Steering {
+  /** Root only: the effects of the latest item requests, by position in the log. */
   readonly effects = new Map<number, RequestEffect>();
   private membership: Membership;
   private readonly master: MasterLifecycle;
   private readonly job: JobWork;
   private readonly log: RequestFollower;
   private activeAtMs: number;
+  /** When a new request was last found. */
   private newsAtMs = Number.NEGATIVE_INFINITY;
   private reading: Promise<void> | null = null;
   private applying: Promise<void> | null = null;
@@ -116,6 +124,9 @@ export class Steering {
     return state.epoch === this.membership.view.epoch ? state : { paused: false, lastOnItems: 0 };
   }
 
+  /**
+   * True while there may be requests that this master has not acted on, so it must take no work.
+   */
   private get isBehind(): boolean {
     return this.stalls > 0 || this.followed.applied < this.required;
   }
@@ -199,6 +210,10 @@ export class Steering {
     this.obey();
   }
 
+  /**
+   * The interval at which to poll the log. It is infinite while this master can rely on the root
+   * master's register to announce new requests. `peers.root` is null on the root master itself.
+   */
   private listingMs(now: number, isCalled: boolean): number {
     const { beatMs } = memberIntervalsOf(this.membership);
     const { root } = this.membership.peers;
@@ -215,7 +230,10 @@ export class Steering {
     return root === null ? this.followed : followedIn(root.frame ?? {});
   }
 
-  /** Wakes the main loop only after a change, so that an idle master stays asleep. */
+  /**
+   * Runs `task` and acts on any requests that it has read. A failure is fatal. The main loop is
+   * woken only if there was progress, so that an idle master stays asleep.
+   */
   private async inBackground(task: () => Promise<void>): Promise<void> {
     const before = this.followed;
     try {
@@ -228,6 +246,10 @@ export class Steering {
     if (seen !== before.seen || applied !== before.applied) this.membership.ports.wakeup.nudge();
   }
 
+  /**
+   * Acts on the requests read so far: stops or pauses work, kills the commands of cancelled items,
+   * and publishes this master's progress.
+   */
   private obey(): void {
     const { ports, rank, options, view } = this.membership;
     const { opened, pool } = this.job;
@@ -293,6 +315,10 @@ export class Steering {
     await this.applying;
   }
 
+  /**
+   * Reads the shards in which this master holds leases, to learn of cancelled items, and then
+   * reports that it has caught up with the log position `applied`.
+   */
   private async readLeases(ledger: Ledger, applied: number): Promise<void> {
     const { incarnation } = this.membership;
     await ledger.readShards((state) => leasesOf(state, incarnation).length > 0);

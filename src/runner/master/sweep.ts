@@ -42,7 +42,9 @@ export interface SweepContext {
   readonly ports: Pick<ControlPorts, 'directory' | 'clock' | 'log'>;
   readonly view: View;
   readonly memberTtlMs: number;
+  /** The leases that were taken back from departed masters, whose staging directories remain. */
   readonly lost: Pick<LostLeases, 'takeExpired'>;
+  /** Removes an attempt's staging directory. */
   readonly corpus: Pick<ResultPort, 'discard'>;
   readonly fatal: (error: unknown) => void;
 }
@@ -124,6 +126,10 @@ export class Sweep {
     await removal();
   }
 
+  /**
+   * Removes the register and join record of each former member that has stayed silent for the grace
+   * period.
+   */
   private async sweepMembers(now: number): Promise<void> {
     const { ports, view } = this.context;
     const { directory, clock } = ports;

@@ -24,11 +24,13 @@ const PROGRESS_MS = 500;
  * revoked lease.
  */
 const REVOCATION_CHECK_MS = 2_000;
+/** How many checks to make per `--member-ttl` while this master has no queued items. */
 const REVOCATION_CHECKS_PER_TTL = 2;
 
 type Context = WorkPublisherContext & { readonly steering: Steering };
 
 export class JobInView implements ViewWork {
+  /** What the masters' vote on ending the job needs from this master. */
   readonly ballot: ViewWork['ballot'] = {
     positions: () => this.ledger.owners.knownPositions(),
     hasRead: (rank) => this.hasRead(rank),
@@ -36,6 +38,7 @@ export class JobInView implements ViewWork {
     idle: () => this.hasNoWork,
     setFrozen: (frozen) => this.work.setFrozen(frozen),
   };
+  /** The operations that other processes can invoke on this master through RPC calls. */
   readonly controls: ViewWork['controls'];
   private readonly context: Context;
   private readonly ledger: Ledger;
@@ -80,6 +83,10 @@ export class JobInView implements ViewWork {
     return this.context.membership.rank !== 0 || this.ledger.owners.behind(false) === null;
   }
 
+  /**
+   * True if the job is stopping at its time limit, but may have no items left and so still count as
+   * finished. Only the root master has the totals, so the others assume that it may.
+   */
   get mayEndInStop(): boolean {
     const { membership, job } = this.context;
     if (timeLimitReason(membership.control) === null || this.work.imports.wasCutShort) return false;
@@ -156,6 +163,9 @@ export class JobInView implements ViewWork {
     return job.isReady && this.work.idle && !job.isBusy && !this.catchingUp;
   }
 
+  /**
+   * True if the member with this rank has read every known transaction in the shards that it owns.
+   */
   private hasRead(rank: number): boolean {
     const { peers, view } = this.context.membership;
     const { positions = [] } = peers.frame(rank)?.work ?? {};
@@ -215,6 +225,7 @@ export class JobInView implements ViewWork {
     if (this.context.job.isReady) this.publisher.publish(this.hasNoWork);
   }
 
+  /** True if every other member is leaving or has left. */
   private get isLastToStay(): boolean {
     const { membership, change } = this.context;
     const members = change?.members(membership.ports.clock.now()) ?? [];

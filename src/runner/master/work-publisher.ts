@@ -32,6 +32,10 @@ export class WorkPublisher {
     this.context = context;
   }
 
+  /**
+   * `idle` means that this master has no work left. If the report is unchanged or not yet due, it
+   * is only noted, and goes out with the next write of the state file.
+   */
   publish(idle: boolean): void {
     const { membership, lifecycle, job } = this.context;
     const { work, ledger } = job.parts;

@@ -11,6 +11,7 @@ export const purposeText = ({ purpose, first }: Advice, count: number): string =
   return `to ${purpose} ${count === 1 ? 'it' : 'them'}`;
 };
 
+/** What the advice needs to know about the command line that the user typed. */
 export interface TypedLine {
   /** The command was `submit`, which lacks `--touch`, so the advice must suggest `run`. */
   readonly isSubmitted: boolean;
@@ -19,6 +20,7 @@ export interface TypedLine {
    * be combined with `--touch`.
    */
   readonly hasRerun: boolean;
+  /** The command line had `--only`, which the advice must tell the user to remove. */
   readonly hasOnly?: boolean;
 }
 

@@ -62,6 +62,7 @@ export interface NoticeOptions {
   readonly isRunning?: boolean;
 }
 
+/** A selected item with its plan. `name` is null until it is known. */
 interface Member {
   readonly item: string;
   readonly plan: ItemPlan;
@@ -75,6 +76,10 @@ const COMMAND_SHOWN = 80;
 /** Keeps a suggested command short enough to read and copy. */
 const NAMES_CHARACTERS_MAX = 1800;
 
+/**
+ * Whether the user should be told about an item. Nothing is said if no option would help. A waiting
+ * or failed item is mentioned only if something that it depends on has changed.
+ */
 const needsNotice = ({ state, reasons, remedies }: ItemPlan): boolean => {
   if (remedies.length === 0) return false;
   if (state === 'waiting') return hasReason(reasons, 'columns', 'renamed', 'input', 'shared');
@@ -139,6 +144,7 @@ const textOf = (group: Group): string => {
   return printable(`${countedResults(group.length, plan.state)}: ${items}${command}`);
 };
 
+/** Builds advice that adds `--only NAME` to `options` for as many of the group's items as fit. */
 const adviceWithOnly = (
   group: Group,
   purpose: Advice['purpose'],
@@ -166,6 +172,7 @@ const adviceFor = (
 ): Advice[] => {
   const { reasons, remedies } = group[0].plan;
   if (hasReason(reasons, 'earlier-step')) return [];
+  // True if any of these remedies would also affect items outside this group.
   const affectsOthers = (...kinds: Remedy[]): boolean =>
     kinds.some((kind) => (totals.get(kind) ?? 0) > (remedies.includes(kind) ? group.length : 0));
   const rerun = (): Advice => {
@@ -178,6 +185,9 @@ const adviceFor = (
     return adviceWithOnly(group, 'rerun', ['--rerun', 'changed']);
   };
   const keep = (): Advice => {
+    // Name the items with `--only`, unless the list would be too long and a shorter form affects
+    // exactly this group. If some inputs are unexamined, the shorter form is a last resort, used
+    // only if the names do not all fit. It is never used if changed inputs may have been missed.
     const byName = adviceWithOnly(group, 'keep', ['--touch']);
     const seesAll = unseen === undefined || hasReason(reasons, 'columns');
     const isTooLong = seesAll ? group.length > NAMES_SHOWN : byName.first !== undefined;
@@ -193,6 +203,7 @@ const adviceFor = (
   return mayKeep ? [rerun(), keep()] : [rerun()];
 };
 
+/** Returns one notice for each group of selected items that have the same state and reasons. */
 export const buildPlanNotices = async (
   ports: ReadPorts,
   facts: PlanFacts,

@@ -26,10 +26,13 @@ import {
 } from './reasons.ts';
 import { inputIdentity, type InputFacts, type Predecessor } from './versions.ts';
 
+/** A way to bring an item up to date, by running it or by accepting what already exists. */
 export type Remedy =
   /** Repeating the job's command line runs the item, without any further option. */
   | 'run'
+  /** `--rerun changed` runs the item. */
   | 'rerun-changed'
+  /** `--retry-failed` runs the item. */
   | 'retry-failed'
   /** `--touch` accepts the result. For 'touch-only', the item must also be named with `--only`. */
   | 'touch'
@@ -42,6 +45,10 @@ export type Remedy =
   | 'adopt-only';
 
 export interface ItemPlan {
+  /**
+   * `edited` means that declared output was modified, `freed` that `gc --files` removed the
+   * result's files, and `waiting` that the item is unfinished.
+   */
   readonly state: 'up-to-date' | 'outdated' | 'edited' | 'lost' | 'freed' | 'failed' | 'waiting';
   readonly reasons: readonly Reason[];
   readonly remedies: readonly Remedy[];
@@ -59,9 +66,16 @@ export interface InputChange {
   readonly returnsTo?: string | undefined;
 }
 
+/**
+ * Everything that plans are computed from. `changes` describes how each earlier revision (version
+ * of the command) differs from the current one. The other inherited fields are keyed by item:
+ * `verdicts` holds changed files, `losses` lost output, and `misfits` results that conflict with
+ * the current limits or accepted exit statuses.
+ */
 export interface PlanFacts extends FinishedFacts, Pick<JobRevision, 'revisions'> {
   readonly states: readonly ShardState[];
   readonly predecessors: ReadonlyMap<string, Predecessor>;
+  /** The input changes that no run has listed yet, by item. */
   readonly inputs?: ReadonlyMap<string, InputChange>;
   /** The `--with` paths that have changed since the predecessors ran. */
   readonly shared?: readonly string[];
@@ -80,11 +94,14 @@ export const mayHaveChanges = (facts: PlanFacts): boolean => {
 
 /** What has changed since the last attempt of a finished item, apart from its input. */
 const reasonsOfAttempt = (item: string, state: ItemState, facts: PlanFacts): Reason[] => {
+  // `round` is the number of the revision under which the item ran, and `grants` is the token of
+  // its last attempt.
   const { round = 0, grants } = state;
   const { changes, verdicts, revisions } = facts;
   const reasons: Reason[] = [];
   const change = changes.get(round);
   const files = [...(editedFor(verdicts, item, state) ?? change?.edited ?? [])];
+  // A revision change that lists no edited files is a change to the command itself.
   if (change?.edited.length === 0) {
     reasons.push({ kind: 'command', text: 'the command has changed', before: change.before });
     const [before, now] = [revisions[round - 1], revisions.at(-1)];
@@ -118,6 +135,9 @@ const withDeclaredPaths = (reasons: readonly Reason[], { revisions }: PlanFacts)
     : [...reasons];
 };
 
+/**
+ * The form of `--touch` that accepts a result despite all these reasons. Empty if there is none.
+ */
 const acceptanceOf = (reasons: readonly Reason[]): Remedy[] => {
   const needed = reasons.map(({ kind }) => ACCEPTED_BY[kind]);
   if (needed.includes(null)) return [];
@@ -133,12 +153,14 @@ const stateOfResult = (reasons: readonly Reason[]): ItemPlan['state'] => {
 const declaresPaths = ({ revisions }: PlanFacts): boolean =>
   revisions.at(-1)?.declared !== undefined;
 
+/** Plans an item that has a result. `run` is the remedy that would run it again. */
 const planOfResult = (reasons: readonly Reason[], run: Remedy): ItemPlan => {
   if (reasons.length === 0) return UP_TO_DATE;
   const state = stateOfResult(reasons);
   return { state, reasons, remedies: state === 'freed' ? [] : [run, ...acceptanceOf(reasons)] };
 };
 
+/** True unless a column named `id` overrides the built-in `{id}` placeholder. */
 export const hasBuiltInId = ({ parameters = [] }: InputFacts): boolean =>
   !parameters.some(({ name }) => name === 'id');
 
@@ -154,6 +176,7 @@ export const changesOfRow = (before: InputFacts, now: InputFacts): Reason[] => {
   return kind === 'renamed' ? [{ kind, text: 'its name has changed' }] : [];
 };
 
+/** Lists the differences between the predecessor's input and that of the new item. */
 const changeSince = (
   { item, result, successor, hasOtherWith }: Predecessor,
   { shared = [] }: PlanFacts,
@@ -178,6 +201,7 @@ export const wasStarted = ({
   losses = 0,
 }: ItemState): boolean => phase !== 'pending' || attempts + interruptions + losses > 0;
 
+/** Plans an unfinished item that is a new version of an input that already has a result. */
 const planOfSuccessor = (
   state: ItemState,
   predecessor: Predecessor,
@@ -228,6 +252,7 @@ const planOfFailure = (
   return { state: 'failed', reasons, remedies };
 };
 
+/** Plans an item on the assumption that the next run still selects its input. */
 const planOfListed = (item: string, state: ItemState, facts: PlanFacts): ItemPlan => {
   const { reasons: ofInput = [], returnsTo } = facts.inputs?.get(item) ?? {};
   const returning = returnsTo === undefined ? undefined : itemStateIn(facts.states, returnsTo);

@@ -7,6 +7,7 @@ import { fewNames } from '../../base/strings/words.ts';
  * and null means that the item must run.
  */
 export const ACCEPTED_BY = {
+  /** The command has changed. */
   command: 'touch',
   /** A program that the command runs, or a path on its command line, has changed. */
   files: 'touch',
@@ -26,8 +27,10 @@ export const ACCEPTED_BY = {
   'other-paths': null,
   /** An earlier step must be brought up to date first. */
   'earlier-step': null,
+  /** The result conflicts with the current time limit, memory limit or accepted exit statuses. */
   limit: null,
   lost: null,
+  /** `gc --files` has removed the result's files. */
   freed: null,
   failed: null,
   cancelled: null,

@@ -18,8 +18,11 @@ import { layout } from '../../base/records/layout.ts';
 /** The input fields common to an unfinished item's state and a finished item's attempt. */
 export interface InputFacts {
   readonly name?: string | null | undefined;
+  /** The path that identifies an input file. */
   readonly origin?: string | undefined;
+  /** Set if the input is identified by its name even though it has an origin. */
   readonly byName?: true | undefined;
+  /** The digest of the input's content, if it differs from the item's key. */
   readonly content?: string | undefined;
   readonly parameters?: Parameters | undefined;
 }
@@ -34,6 +37,7 @@ export interface Predecessor {
   readonly hasOtherWith: boolean;
 }
 
+/** The string that all versions of an input have in common, or null if the input has no name. */
 export const inputIdentity = ({ name, origin, byName }: InputFacts): string | null =>
   (byName === true ? name : (origin ?? name)) ?? null;
 
@@ -95,6 +99,8 @@ export const findPredecessors = async (
     const successor = { ...input, content: input.content ?? item };
     const version = hasFinished.has(item) ? undefined : latest.get(inputIdentity(successor));
     if (version?.state.phase !== 'done') return;
+    // If a run uses `--with`, its item keys end in a tag derived from those paths. Otherwise, the
+    // last digits of the keys say nothing about `--with`.
     const hasOtherWith =
       !item.endsWith(version.item.slice(-WITH_TAG_DIGITS)) &&
       [version.state.selection ?? 0, selection].some(hasWith);

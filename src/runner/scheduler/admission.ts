@@ -38,6 +38,7 @@ const NO_VALUES: Parameters = [];
 const NO_ROOM_MS = 1_000;
 /** How often to search for items that are too large for every member. */
 const SEARCH_MS = 250;
+/** The maximum number of oversized items that are claimed and failed in one batch. */
 const FAILED_AT_ONCE = 256;
 
 const amountsText = (amounts: Resources, shown: readonly (keyof Resources)[]): string => {
@@ -58,7 +59,11 @@ export class ResourceAdmission implements ClaimLimits {
   private readonly admitted = new Map<Lease, readonly number[]>();
   /** The load on each GPU. A total would not show whether a whole GPU is free. */
   private readonly loads: number[];
+  /**
+   * The most that running commands may use: `capacity`, with only this master's share of the CPUs.
+   */
   private readonly share: Resources;
+  /** The part of `share` that is free. */
   private room: Resources;
   private fullUntilMs = Number.NEGATIVE_INFINITY;
   private searchedAtMs = Number.NEGATIVE_INFINITY;
@@ -108,11 +113,13 @@ export class ResourceAdmission implements ClaimLimits {
     return owners.masters === 1 ? [this.capacity] : (owners.viewReport?.capacities ?? null);
   }
 
+  /** True if the item fits none of these capacities. False if they are unknown. */
   private exceeds(item: Item, capacities: readonly Resources[] | null): boolean {
     const needs = this.needsOf(item);
     return capacities?.every((capacity) => !fitsCapacity(needs, capacity)) ?? false;
   }
 
+  /** Whether the item would fit this master if no other command were running. */
   canHold(item: ItemState, key: string): boolean {
     if (fitsCapacity(this.needsOf(item), this.capacity)) return true;
     const { ledger, warn } = this.context;
@@ -125,6 +132,7 @@ export class ResourceAdmission implements ClaimLimits {
     return false;
   }
 
+  /** True if the item fits no current member, nor any that has left. */
   isTooLarge(item: ItemState): boolean {
     return this.exceeds(item, this.capacities) && this.exceeds(item, this.seen);
   }
@@ -141,6 +149,10 @@ export class ResourceAdmission implements ClaimLimits {
     );
   }
 
+  /**
+   * Returns a predicate with which one claim tests whether each further item fits. It deducts the
+   * items that it accepts from a copy of the free resources; `admit` makes the actual reservation.
+   */
   newBudget(): (item: ItemState) => boolean {
     let { room } = this;
     const loads = [...this.loads];
@@ -184,6 +196,7 @@ export class ResourceAdmission implements ClaimLimits {
     return this.admitted.get(lease) ?? [];
   }
 
+  /** Frees the resources that `admit` reserved for a lease. */
   dismiss(lease: Lease): void {
     for (const position of this.devicesOf(lease))
       this.loads[position] = (this.loads[position] ?? 0) - loadOf(this.needsOf(lease).gpus);

@@ -15,7 +15,11 @@ import type { ResourceAdmission } from './admission.ts';
 import { enforcesMemory, limitsOf } from './attempt-limits.ts';
 import type { WorkContext } from './context.ts';
 
-/** `out` is the attempt's staging directory for `{out}`, if it has one. */
+/**
+ * Builds an assignment, or returns why the item cannot run. `input.copy` is a private copy of the
+ * input file, which the command gets instead of `input.path`. `input.shared` holds the `--with`
+ * paths. `out` is the attempt's staging directory for `{out}`, if it has one.
+ */
 export type AssignmentBuilder = (
   lease: Lease,
   input: Pick<CommandValues, 'path' | 'shared'> & {

@@ -21,7 +21,7 @@ export type LimitOptions = Pick<
  */
 export type Steps = Readonly<Record<'memory' | 'timeout', readonly number[]>>;
 
-/** 0 means no limit. */
+/** The limits of one attempt. 0 means no limit. */
 export interface AttemptLimits {
   readonly memoryBytes: number;
   readonly timeoutMs: number;
@@ -29,6 +29,9 @@ export interface AttemptLimits {
   readonly raisable?: readonly LimitName[];
 }
 
+/**
+ * An item's successive limits. Those from its own columns take precedence over the job's options.
+ */
 export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps => {
   const { needs, timeoutMs, laterTimeoutsMs = [], memoryPerItemBytes = [] } = options;
   const found = needs?.of(parameters);
@@ -41,6 +44,10 @@ export const stepsOf = ({ parameters = [] }: Item, options: LimitOptions): Steps
   };
 };
 
+/**
+ * The limits of the item's attempt. `exhausted` counts the values of each list that it has
+ * exceeded.
+ */
 export const limitsOf = (item: Item, options: LimitOptions): AttemptLimits => {
   const steps = stepsOf(item, options);
   const { memory, timeout } = steps;

@@ -53,6 +53,7 @@ interface Parts {
 }
 
 interface Failure {
+  /** True if the item must fail permanently, whatever attempts it has left. */
   readonly final: boolean;
   readonly result?: CommandResult;
   readonly cause?: FailureCause | null;
@@ -106,6 +107,11 @@ export class AttemptOutcome {
     else if (moved.phase === 'withdrawn') await corpus.supersede?.(lease.item, lease.token);
   }
 
+  /**
+   * Stores the outcome of an attempt whose command has ended, or whose worker gave it back.
+   * `findDamage` checks whether the command damaged the upstream results that it was given, and
+   * `findMade` inspects its `--makes` paths.
+   */
   async finish(
     lease: Lease,
     result: CommandResult,
@@ -178,6 +184,8 @@ export class AttemptOutcome {
 
   /**
    * Logs at most one warning per subject, because later items most likely have the same problem.
+   * `overrun` concerns a command that outlasted the master's time limit. `replaced` and `leftover`
+   * concern the `--makes` paths, as found before and after the command respectively.
    */
   warnOnce(subject: 'overrun' | 'leftover' | 'replaced', text: string | undefined): void {
     if (text === undefined || this.warned.has(subject)) return;
@@ -258,6 +266,10 @@ export class AttemptOutcome {
     if (this.hasStage(result)) await this.context.corpus.discard(lease.item, lease.token);
   }
 
+  /**
+   * Ends an attempt that was stopped, rather than having failed. The item is normally released, but
+   * fails once it has used up the overruns that `--max-interruptions` allows (interruptions.ts).
+   */
   private interrupt(lease: Lease, failure: Failure): Promise<void> {
     const { interruptions } = this.parts;
     const { result } = failure;
@@ -291,6 +303,7 @@ export class AttemptOutcome {
     return this.finish(lease, { ...ended, timedOut: true });
   }
 
+  /** Tells the worker pool and the attempt listener, if any, what became of a lease. */
   private async reportSettlement(lease: Lease, settlement: Settlement): Promise<void> {
     const { pool, corpus, attempts } = this.context;
     pool.settled?.(lease, settlement);
@@ -299,6 +312,10 @@ export class AttemptOutcome {
     if (attempts !== undefined) await withRetry(corpus, () => attempts.settled(lease, settlement));
   }
 
+  /**
+   * Prepares an attempt for committing. `needsRecord` means that the ledger's summary is not
+   * enough, as when the command produced output, so a result record must be stored too.
+   */
   private attemptOf(
     lease: Lease,
     result: CommandResult,
@@ -328,6 +345,7 @@ export class AttemptOutcome {
     this.parts.counters.adopted += added;
   }
 
+  /** Counts and reports the ledger's response to the commit of a successful attempt. */
   private async account(
     lease: Lease,
     moved: Pick<Moved, 'ok'> & { readonly refusal?: string },
@@ -339,6 +357,10 @@ export class AttemptOutcome {
     await this.reportSettlement(lease, moved.ok ? 'published' : refusal);
   }
 
+  /**
+   * Records a failed attempt. If it was the item's last, the files that the command left in {out}
+   * are stored with the failure.
+   */
   async fail(lease: Lease, reason: string, failure: Failure): Promise<void> {
     const { needsOut } = this.parts;
     const { result, files } = failure;

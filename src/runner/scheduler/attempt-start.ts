@@ -28,6 +28,7 @@ import { onFailure } from '../../base/errors/expected-failures.ts';
  */
 const TURN_POLL_MS = 250;
 
+/** The parts of the scheduler (work.ts) that starting an attempt needs. */
 interface Parts {
   readonly admission: ResourceAdmission | null;
   readonly backlog: Backlog;
@@ -36,6 +37,7 @@ interface Parts {
   readonly queue: LeaseQueue;
   readonly slots: WorkerSlots;
   readonly gate: () => Gate;
+  /** Lets the scheduler give a freed worker another item. */
   readonly tick: () => void;
   readonly isRunning: (lease: Lease) => boolean;
   /** Gives the command to its worker, without awaiting anything. */
@@ -67,12 +69,14 @@ export class AttemptStart {
 
   private async start(worker: number, lease: Lease): Promise<void> {
     const { corpus, options, pool, workload } = this.context;
+    // Give up on an item if too many masters have died while running it and nothing else.
     const losses = lossesAlone(lease) ?? 0;
     if (losses >= options.maxAttempts) {
       this.parts.slots.giveBack(worker);
       return this.parts.outcome.failAfterLosses(lease, losses, worker);
     }
     const opened = await this.parts.contents.open(lease);
+    // The input is missing, has changed, or is not yet visible on this host (`unseen`).
     if (!('path' in opened)) {
       this.parts.slots.giveBack(worker);
       if (!('unseen' in opened)) this.parts.backlog.noteFailure(0, false);
@@ -84,6 +88,7 @@ export class AttemptStart {
     const out = workload.stagesOut ? await corpus.stage(lease.item, lease.token) : null;
     const isOver = (): boolean =>
       isDraining(this.parts.gate()) || this.context.ledger.wasRevoked(lease);
+    // Put the item's upstream results (`from`) and the `--with` paths (`shared`) in place.
     const laidOut = (lease.from ?? options.shared) && (await corpus.layOut?.(lease, isOver));
     const copied = workload.copyInput && (await workload.copyInput(lease, opened.path));
     const found = { ...opened, ...laidOut, ...copied };

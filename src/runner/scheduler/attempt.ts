@@ -20,15 +20,21 @@ import {
 /** Statistics about the work of this master alone, rather than of the whole job. */
 export interface WorkCounters {
   attempts: number;
+  /** Results that this master has committed and published. */
   published: number;
   failed: number;
+  /** Items that were created from the files of results, as with `--feedback`. */
   adopted: number;
+  /** Items that were added, or queued again, from inputs. */
   imported: number;
   refusedInputs: number;
   /** The first few inputs that this master rejected. `refusedInputs` counts all of them. */
   readonly refused: { readonly name: string; readonly reason: string }[];
+  /** Outcomes that the ledger rejected because this master no longer held the lease. */
   staleRefused: number;
+  /** Results that the ledger rejected as duplicates. */
   duplicatesRefused: number;
+  /** The total duration of all attempts. */
   busyMs: number;
 }
 
@@ -101,7 +107,10 @@ export const limitReached = (
   return result.exceededMemory === true ? 'memory' : null;
 };
 
-/** Returns why the attempt has failed, or null if it has succeeded. */
+/**
+ * Returns why the attempt has failed, or null if it has succeeded. `draining` means that the master
+ * is shutting down, so a command that a signal ended counts as stopped with the job.
+ */
 export const failureOf = (
   result: CommandResult,
   options: Pick<TaskOptions, 'acceptExit' | 'feedback' | 'enforceMemory' | 'explore'>,

@@ -81,7 +81,10 @@ export class Backlog {
     if (isFinal) this.uncounted.hasFinal = true;
   }
 
-  /** Runs `store` for an attempt, in the order of the calls. */
+  /**
+   * Queues an attempt and runs `store` when its turn comes. `output` and `hasChildren` (true in an
+   * exploration) serve to estimate the memory that the attempt occupies meanwhile.
+   */
   async add(output: Output, store: () => Promise<void>, hasChildren = false): Promise<void> {
     const bytes = bytesOf(output) + (hasChildren ? CHILDREN_BYTES : 0);
     this.bytes += bytes;

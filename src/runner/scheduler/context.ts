@@ -19,11 +19,17 @@ export interface WorkContext {
   readonly clock: Clock;
   /** True if file calls go to a file server. */
   readonly asksServer?: () => boolean;
+  /** Access to the job's inputs and results. Unrelated to the corpus of an exploration. */
   readonly corpus: CorpusPort;
   readonly pool: WorkerPool;
   readonly ledger: Ledger;
+  /** The behaviour that differs between kinds of jobs, such as explorations. */
   readonly workload: Workload;
+  /** Notified when a command ends, and again when its outcome is settled. */
   readonly attempts?: AttemptListener | undefined;
+  /**
+   * Records the files and programs that each result depends on, so that changes can be detected.
+   */
   readonly dependencies?: DependenciesContext | undefined;
   readonly emit: (event: MasterEvent) => void;
   /** Records that an input was rejected, and so is missing from the selection. */

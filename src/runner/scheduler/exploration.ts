@@ -26,6 +26,7 @@ interface ExplorationContext extends Pick<WorkContext, 'options' | 'ledger' | 'h
   readonly measuringMs: () => number;
 }
 
+/** A command's result, and a promise for its final form once the children have been evaluated. */
 interface Pending {
   readonly result: CommandResult;
   readonly evaluated: Promise<CommandResult>;
@@ -43,7 +44,10 @@ export class Exploration implements Workload {
   private readonly context: ExplorationContext;
   /** The attempts whose children are being evaluated, and which still hold their workers. */
   private readonly pending = new Map<RunningAttempt, Pending>();
-  /** The items whose results the ledger does not have yet. */
+  /**
+   * The items whose results have not yet been submitted to the ledger, each with a promise that
+   * resolves when that happens.
+   */
   private readonly unsubmitted = new Map<string, Deferred>();
 
   constructor(context: ExplorationContext) {

@@ -15,15 +15,18 @@ const PAUSE_MS_MAX = 60_000;
 const NEGLECT_MS_MAX = 60_000;
 
 export class FailureBackoff {
-  /** Null while this master is not backing off. */
+  /** Generates the growing intervals between trials. Null while this master is not backing off. */
   private nextPauseMs: (() => number) | null = null;
   private untilMs = 0;
   /** The start of the current period in which items are pending but no other master holds any. */
   private neglectedSinceMs: number | null = null;
 
   /**
-   * Call this before each claim. Returns 'works' if there is no backoff, 'begins' when it starts,
-   * 'rests' while waiting, and 'tries' when one trial item is allowed.
+   * Call this before each claim. `trouble` is null unless this master's commands all fail quickly
+   * while another master is healthy. `isPending` means that the job has unclaimed items.
+   *
+   * Returns 'works' if there is no backoff, 'begins' when it starts, 'rests' while waiting, and
+   * 'tries' when one trial item is allowed.
    */
   update(
     trouble: Trouble | null,

@@ -19,6 +19,9 @@ const LINES_SEARCHED = 50;
 /** A generous write rate, used to estimate whether a command could have filled the free space. */
 const BYTES_PER_SECOND = 2 ** 30;
 
+/**
+ * True if an error line may be about {out}: it names the staging directory, or no absolute path.
+ */
 const mayMeanOut = (line: string): boolean =>
   line.includes(STAGE_DIRECTORY) || !ABSOLUTE_PATH.test(line);
 

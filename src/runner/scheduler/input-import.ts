@@ -109,6 +109,7 @@ export class InputImport {
   /** The number of masters among which the current scan is divided. */
   private sharers = 1;
   private batch: FoundInput[] = [];
+  /** The first few inputs found, as a sample for `firstValues`. */
   private readonly first: FoundInput[] = [];
   private found = 0;
   /** The items that the current scan has selected. */
@@ -121,6 +122,7 @@ export class InputImport {
   private readonly refused = new Set<string>();
   private readonly corrected: CorrectedInputs;
   private readonly rewritten: RewrittenInputs;
+  /** When the scan of a watched directory first caught up with its contents. */
   private firstPauseMs: number | null = null;
   /** True once the initial content of a watched directory is known. */
   hasWatched = false;
@@ -134,6 +136,7 @@ export class InputImport {
    */
   private quiet = { items: -1, sinceMs: 0 };
 
+  /** Runs a file operation, and retries it after transient errors. */
   private readonly persist = async <T>(step: () => Promise<T>): Promise<T> =>
     withRetry(this.context.corpus, step);
 
@@ -229,6 +232,7 @@ export class InputImport {
     const { ledger, clock, corpus } = this.context;
     const { signal } = this.scanAbort;
     const digest = listingDigest();
+    // Select no input: this scan only lists the names, to compute their digest.
     const nothing = { rank: 1, size: 1, only: () => false, persist: this.persist };
     for await (const entry of corpus.scan({ ...nothing, signal, listed: digest.add }))
       await this.take(entry);
@@ -241,6 +245,10 @@ export class InputImport {
     }
   }
 
+  /**
+   * Reads the whole ledger, scans all inputs, and adds those that are not in the selection. `share`
+   * is what this master scanned in the first pass.
+   */
   private async addMissing(share: Share): Promise<void> {
     const { ledger, clock, corpus } = this.context;
     await ledger.recoverDeferred();
@@ -299,6 +307,7 @@ export class InputImport {
     return this.scanning;
   }
 
+  /** Scans the requested shares in turn. Resolves to false if `end` interrupted the scan. */
   private async run(): Promise<boolean> {
     const { signal } = this.scanAbort;
     this.step({ kind: 'scan-began' });
@@ -331,6 +340,10 @@ export class InputImport {
     }
   }
 
+  /**
+   * Records the listing of this master's first scan, for publication. `names` is the listing's
+   * digest. A master whose rank is not below `size` has no share, and publishes no listing.
+   */
   private noteShare({ rank, size }: Share, names: string): void {
     const { found, added, hasScanned } = this;
     this.hasScanned = true;
@@ -376,6 +389,10 @@ export class InputImport {
       await this.flushAll(scan.size > 1 ? { rank: scan.rank, size: scan.size } : undefined);
   }
 
+  /**
+   * Tries to select all items of a list that an earlier run summarized (see `finishList`). Returns
+   * false if they must be added one by one instead.
+   */
   private async reselect(list: SelectedList): Promise<boolean> {
     const { ledger, onScanned, nudge } = this.context;
     await this.reopen();
@@ -402,6 +419,7 @@ export class InputImport {
     if (this.first.length < SAMPLED_INPUTS) this.first.push(input);
   }
 
+  /** Handles one entry of a scan: an input, a rejected input, or a pause in a watched directory. */
   private async take(entry: ScanEntry): Promise<void> {
     const { counters, emit } = this.context;
     if (entry.kind === 'pause') return this.pause();
@@ -453,6 +471,7 @@ export class InputImport {
     this.context.nudge();
   }
 
+  /** Removes the failure records of withdrawn items from the output directory. */
   private async removeFailures(withdrawn: readonly TakenLease[]): Promise<void> {
     const { corpus } = this.context;
     await Promise.all(
@@ -471,6 +490,7 @@ export class InputImport {
     return { found: this.found + late.length, added: addedInputs.takeCount() };
   }
 
+  /** Emits the `imported` event if it is due. `known` overrides this master's own counts. */
   private reportCounts(known?: Counts): void {
     const { report } = this.state;
     this.step({ kind: 'reported' });
@@ -481,6 +501,10 @@ export class InputImport {
     this.found = 0;
   }
 
+  /**
+   * Called whenever the scan of a watched directory has found every input that currently exists.
+   * Adds them to the ledger, and checks whether the job has been idle for `watchIdleMs`.
+   */
   private async pause(): Promise<void> {
     const { ledger, clock, options } = this.context;
     this.firstPauseMs ??= clock.now();
@@ -502,6 +526,10 @@ export class InputImport {
     if (isIdle) this.context.nudge();
   }
 
+  /**
+   * Waits out any vote on ending the job, then marks an idle watch as active so that it may add
+   * inputs.
+   */
   private async reopen(): Promise<void> {
     const { isFrozen, clock } = this.context;
     while (isFrozen() && !this.scanAbort.signal.aborted) await clock.sleep(FROZEN_POLL_MS);
@@ -541,6 +569,10 @@ export const knownInputsLookup = (
   return { count, has };
 };
 
+/**
+ * Builds the description of the job that the input source needs for scanning. `refresh` reads the
+ * latest transactions of the other masters.
+ */
 export const enteredJob = (selector: Selector, refresh?: () => Promise<void>): EnteredJob => ({
   selection: selector.selection,
   ...selector.identity,

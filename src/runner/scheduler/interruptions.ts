@@ -28,7 +28,9 @@ const NEAR_END = 0.75;
 
 export class Interruptions {
   private readonly context: Pick<WorkContext, 'clock' | 'options' | 'isTimeUp'>;
+  /** When this master first had a free worker. Its running time is measured from then. */
   private readyAtMs: number | null = null;
+  /** When this master started its first attempt. */
   private firstAtMs: number | null = null;
   private readonly beganAtMs = new WeakMap<Lease, number>();
 

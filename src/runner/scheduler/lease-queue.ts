@@ -32,6 +32,10 @@ export class LeaseQueue {
     return this.queue.filter(isRetry).length;
   }
 
+  /**
+   * Puts leases in start order. With `--max-failures`, retries go first, because an item counts
+   * towards that limit only after its last attempt.
+   */
   private sorted(leases: readonly Lease[]): Lease[] {
     if (this.context.options.maxFailures === undefined) return inStartOrder(leases);
     return [...leases.filter(isRetry), ...inStartOrder(leases.filter((lease) => !isRetry(lease)))];

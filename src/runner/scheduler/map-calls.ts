@@ -71,6 +71,10 @@ export class MapCalls {
     await Promise.all(left.map((item) => this.withdraw(item)));
   }
 
+  /**
+   * Adds the calls of one `map` to the ledger. Returns the number of results that can be reused
+   * from earlier runs, and a function that waits for the next outcomes.
+   */
   async follow(calls: readonly MapCall[]): Promise<FollowedMap> {
     const { corpus, ledger, isResumed } = this.context;
     const stored = corpus.stored?.() ?? null;

@@ -31,6 +31,7 @@ export interface FollowerContext {
   readonly repeat: (item: NewItem) => Promise<void>;
 }
 
+/** A call whose outcome has not been reported yet. */
 interface OpenCall {
   readonly index: number;
   readonly item: NewItem;
@@ -39,6 +40,7 @@ interface OpenCall {
    * identified by the item's phase and lease token.
    */
   unseen?: { readonly outcomeKey: string; readonly sinceMs: number; dueMs: number };
+  /** Set once the call has been run again because its result was lost. */
   wasRepeated?: true;
   /**
    * The outcome that `readAhead` prefetched, and the lease token of the attempt that produced it.
@@ -75,6 +77,9 @@ export class MapFollower {
     this.open = new Set(items.map((item, index) => ({ index, item })));
   }
 
+  /**
+   * Waits until at least one more call has an outcome. Returns an empty list if `signal` aborts.
+   */
   async next(signal: AbortSignal): Promise<MapOutcome[]> {
     const { ledger, clock } = this.context;
     const nextPauseMs = doublingPauses(POLL_MS_MIN, POLL_MS_MAX);
@@ -161,6 +166,10 @@ export class MapFollower {
     return outcome;
   }
 
+  /**
+   * Reads a successful call's result, which is either inline in the ledger (`sealed`) or in a
+   * record file. Returns null if a file that it needs is not available on this host.
+   */
   private async readResult(
     { index, item: { item } }: OpenCall,
     { sealed, record: digest }: ItemState,
@@ -176,6 +185,10 @@ export class MapFollower {
     return path === null ? null : { ...outcome, file: { path, sha256: file.sha256 } };
   }
 
+  /**
+   * Reads the failure of a call. If the function threw, its output is in a failure record, and this
+   * returns null until that record is visible or the wait `isOverdue`.
+   */
   private async readFailure(
     { index, item: { item } }: OpenCall,
     { reason, grants }: ItemState,

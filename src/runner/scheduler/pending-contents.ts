@@ -25,8 +25,9 @@ const POLL_MS_MAX = 1_000;
 const WAITING_MAX = 256;
 
 /**
- * The outcome of a wait for an input. `over` means that the lease is no longer held, or that the
- * master is stopping.
+ * The outcome of a wait for an input. `seen` means that it has become visible. `over` means that
+ * the lease is no longer held, or that the master is stopping. `lost` is the failure reason after a
+ * timeout.
  */
 export type ContentVisibility = 'seen' | 'over' | { readonly lost: string };
 
@@ -77,7 +78,10 @@ export class PendingContents {
     );
   }
 
-  /** An item that consists of values has no file, so its text takes the place of the path. */
+  /**
+   * Opens an input, ignoring any prefetched result. An item that consists of values has no file, so
+   * its text takes the place of the path.
+   */
   private async openNow(lease: Lease): Promise<OpenedContent> {
     // An item that comes from an upstream job has no path yet. It gets one when the attempt's
     // staging directory is prepared.

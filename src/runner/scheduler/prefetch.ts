@@ -44,6 +44,7 @@ const HANDOVER_MS = 1_000;
 export interface PrefetchContext {
   readonly clock: Pick<Clock, 'now'>;
   readonly workers: number;
+  /** True if file calls go to a file server. */
   readonly asksServer: () => boolean;
   /**
    * True under `--rerun`. Leases should then not stay queued for long: if the master dies or the
@@ -59,6 +60,7 @@ export interface PrefetchContext {
 
 export class Prefetch {
   private readonly context: PrefetchContext;
+  /** The number of commands that have finished since the start or the last `reset`. */
   private results = 0;
   /** The average duration of commands, with outliers clamped. It sizes the lease queue. */
   private averageMs = 1_000;
@@ -67,6 +69,7 @@ export class Prefetch {
    * commands that take hours.
    */
   private unclampedMs = 0;
+  /** A moving average of the time that a claim takes. */
   private claimMs = 0;
   private dequeuedAtMs = 0;
   private pausedUntilMs = Number.NEGATIVE_INFINITY;

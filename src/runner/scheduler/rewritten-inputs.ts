@@ -32,11 +32,13 @@ interface Context {
  * A series of consecutive changes to one file, which the commands running on it may have caused.
  */
 interface Series {
+  /** The number of changes in the series so far. */
   changes: number;
   /** The item keys of the file's versions that are not yet known to have finished. */
   readonly open: Set<string>;
   /** When one of those versions was last observed to be running or to have just finished. */
   ranAtMs: number;
+  /** The same moment by the wall clock, for comparison with modification times. */
   ranAtWallMs: number;
 }
 

@@ -85,8 +85,9 @@ export class WorkerSlots {
   }
 
   /**
-   * The number of leases to claim for free slots. If starts are staggered, only one lease may wait
-   * to start, so that the other items remain available to other hosts.
+   * The number of leases to claim for free slots. `starting` is the number that are already about
+   * to start. If starts are staggered, only one lease may wait to start, so that the other items
+   * remain available to other hosts.
    */
   claimableCount(starting: number): number {
     return Math.min(this.free.length, this.turns === undefined ? Infinity : 1 - starting);
@@ -144,6 +145,7 @@ export class WorkerSlots {
     this.free.push(worker);
   }
 
+  /** Whether a worker that has `open` slots may get another, to queue one more assignment. */
   private allowsMoreThan(open: number): boolean {
     const { pool, mayTakeAhead, masters } = this.context;
     if (this.turns !== undefined || this.context.startsAtOnce === true) return false;

@@ -36,6 +36,7 @@ export const createInputSubmitter = (
 ): ((input: SubmittedInput) => Promise<SubmitInputOutcome>) => {
   const { corpus, ledger, clock, directory, epoch } = context;
   const names = new PublishedNames(directory, epoch);
+  // Inputs with the same name are added one at a time, so that the last one submitted counts.
   const byName = new SerialQueue();
   let loaded: Promise<void> | undefined;
   const add = async ({ name, content }: SubmittedInput): Promise<SubmitInputOutcome> => {

@@ -30,6 +30,7 @@ const labelOf = ({ item, name }: Item): { readonly item: string; readonly name: 
 export const displayHost = (host: string): string =>
   truncateToJsonBytes(host, HOST_BYTES_MAX, 'beginning');
 
+/** Shortens a failure for the status. `said` is the command's own error message. */
 export const displayFailure = (
   item: Item,
   { reason, said }: { readonly reason: string; readonly said: string },

@@ -106,6 +106,7 @@ export class Scheduler {
   private readonly tasks = new Set<Promise<void>>();
   private isAdvanceDue = false;
   private hasWarnedOfHold = false;
+  /** True while the start of the worker pool is deferred until the job has an unfinished item. */
   private awaitsDemand: boolean;
   private readonly backoff = new FailureBackoff();
   /**
@@ -261,6 +262,9 @@ export class Scheduler {
     return this.hasSteadyQueue ? this.prefetch.batchMs : BATCH_DELAY_MS;
   }
 
+  /**
+   * True if leases are queued and will stay with this master, because no master has idle workers.
+   */
   private get hasSteadyQueue(): boolean {
     return !this.draining && this.queue.length > 0 && !this.context.ledger.owners.hasIdleWorkers;
   }
@@ -295,6 +299,7 @@ export class Scheduler {
     await this.queue.releaseLast(count);
   }
 
+  /** Blocks or allows ledger writes. They are blocked while the masters vote on ending the job. */
   setFrozen(frozen: boolean): void {
     invariant(!frozen || this.settled, 'a master freezes only when it has nothing in progress');
     this.step({ kind: frozen ? 'hold' : 'lift', hold: 'ballot' });
@@ -394,6 +399,7 @@ export class Scheduler {
       this.claimMore(limit, holdsNewItems);
   }
 
+  /** Releases the queued leases that are not retries, and warns once if this delays other items. */
   private holdNewItems(): void {
     const { queue, context } = this;
     const count = queue.length - queue.retryCount;
@@ -448,6 +454,10 @@ export class Scheduler {
     }
   }
 
+  /**
+   * Starts a claim if the workers need more leases. `limit` is the most that the failure backoff
+   * allows (see `claimLimit`). With `holdsNewItems`, only retries are claimed.
+   */
   private claimMore(limit: number, holdsNewItems: boolean): void {
     if (this.admission?.isFull === true || this.contents.isFull) return;
     if (this.context.workload.holdsClaims) return;
@@ -506,8 +516,9 @@ export class Scheduler {
   }
 
   /**
-   * Returns the maximum number of leases that the failure backoff currently allows. Releases the
-   * queued leases when the backoff starts.
+   * Returns the maximum number of leases that the failure backoff currently allows: Infinity
+   * without a backoff, 1 when a trial item is due, and otherwise 0. Releases the queued leases when
+   * the backoff starts.
    */
   private claimLimit(): number {
     const { ledger, clock, host = '', emit } = this.context;
@@ -561,6 +572,7 @@ export class Scheduler {
     if (this.draining) await this.queue.releaseAll();
   }
 
+  /** Counts `work` as in progress until it settles, and then runs a tick. Its failure is fatal. */
   private track(work: Promise<void>): void {
     const end = (): void => {
       this.tasks.delete(ended);
@@ -619,6 +631,10 @@ export class Scheduler {
     this.context.workload.evaluate(this.loop, running, result);
   }
 
+  /**
+   * Frees the worker and queues the attempt's outcome for storing. In an exploration, `evaluated`
+   * may supply the final result later, once the children have been evaluated.
+   */
   private endAttempt(
     {
       worker,

@@ -6,8 +6,9 @@
  */
 
 /**
- * The time reserved for killing commands, syncing results and leaving is a twentieth of the time
- * limit, clamped between `RESERVE_MS_MIN` and `RESERVE_MS_MAX`. It never exceeds half of the limit.
+ * The end of the time limit is reserved for killing commands, syncing results and leaving. The
+ * reserve is a twentieth of the limit, clamped between `RESERVE_MS_MIN` and `RESERVE_MS_MAX`, and
+ * never more than half of the limit.
  */
 const RESERVE_DIVISOR = 20;
 const RESERVE_MS_MIN = 5_000;

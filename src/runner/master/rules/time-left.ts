@@ -21,6 +21,7 @@ const ELAPSED_MS_MIN = 5_000;
 
 interface Sample {
   readonly atMs: number;
+  /** The total number of items that had finished by then, counted from the first sample. */
   readonly ended: number;
 }
 

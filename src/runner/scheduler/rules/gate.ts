@@ -28,8 +28,9 @@ export interface Gate {
   readonly holds: ReadonlySet<Hold>;
   readonly claim: 'none' | 'in-flight';
   /**
-   * `alone` after claiming an item whose previous masters repeatedly died while holding it. This
-   * master then takes no other lease, so that another crash can be attributed to the item.
+   * Normally `shared`: the master may hold several leases at once. It is `alone` after claiming an
+   * item whose previous masters repeatedly died while holding it. This master then takes no other
+   * lease, so that another crash can be attributed to the item.
    */
   readonly leases: 'shared' | 'alone';
 }
