@@ -32,6 +32,7 @@ import type { ShardLog } from './shard/shard.ts';
 
 /** What is reported about a shard that another member owns. */
 export interface Hint {
+  /** The shard's latest reported transaction number. */
   readonly number: number;
   readonly hasPending: boolean;
 }
@@ -70,12 +71,14 @@ export class ShardOwners {
   reports: readonly (WorkReport | null)[] = [];
   /** Root's report on all members in this view. */
   viewReport: ViewReport | null = null;
+  /** For each shard, the highest transaction number that any member has reported. */
   private readonly reportedPositions: number[];
   /**
    * True once this master has written to its own shards in this view (fenced them), which proves
    * that their states are current.
    */
   private isFenced = false;
+  /** The job's latest item counts as summed by the root master, or null until there are any. */
   private totals: LedgerCounts | null = null;
 
   constructor(logs: readonly ShardLog[], viewRank: ViewRank, scope?: ItemScope) {
@@ -207,6 +210,10 @@ export class ShardOwners {
     return this.isFenced && areShardsQuiet(own, this.knownPositions());
   }
 
+  /**
+   * A stand-in for the shard's set of pending items, whose `size` is 0 if this run may claim none
+   * of them. With `--only`, any other size is given as 1.
+   */
   private pendingInScope(state: ShardState): { readonly size: number } {
     const { shard, number, pending } = state;
     if (this.scope === undefined) return pending;
@@ -223,8 +230,8 @@ export class ShardOwners {
   }
 
   /**
-   * Builds the root master's summary of all members. `own` is its own work report, and `silent`
-   * lists the unresponsive ranks.
+   * Builds the root master's summary of all members. `own` is its own work report, `mail` describes
+   * the members' calls (see `combineReports`), and `silent` lists the unresponsive ranks.
    */
   reportOfView(
     own: WorkReport,
@@ -291,6 +298,7 @@ export class ShardOwners {
     );
   }
 
+  /** Adds up the counts of all owners. Undefined until each has reported in this view. */
   private sum(): LedgerCounts | undefined {
     const parts: LedgerCounts[] = [];
     for (let rank = 0; rank < this.masters; rank++) {
@@ -303,9 +311,9 @@ export class ShardOwners {
   }
 
   /**
-   * Whether another member reports that it is failing, and how many items it has claimed (`taken`).
-   * Null if unknown. Only the root master has per-member counts. The others get the total for all
-   * healthy members, which suffices to detect whether any is claiming items.
+   * Whether another member reports that all its commands fail immediately, and how many items it
+   * has claimed (`taken`). Null if unknown. Only the root master has per-member counts. The others
+   * get the total for all healthy members, which suffices to detect whether any is claiming items.
    */
   healthOf(rank: number): { readonly failing: boolean; readonly taken: number } | null {
     if (rank === this.rank) return null;

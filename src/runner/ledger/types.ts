@@ -85,6 +85,7 @@ interface WriterOptions {
   readonly mayPublish?: () => boolean;
 }
 
+/** The settings of one master's ledger. `incarnation` is that master's ID. */
 export interface LedgerOptions extends LedgerView, SelectorOptions, WriterOptions {
   readonly epoch: string;
   readonly shards: number;
@@ -148,6 +149,7 @@ export interface LedgerContext extends ReaderContext, WriterOptions {
   halted(): boolean;
   /** Resolves when the batching delay of these requests ends. Returns null if they cannot wait. */
   batchDelay?(queued: readonly Submission[]): Promise<void> | null;
+  /** Stops the ledger with this error. */
   fail(error: unknown): void;
   /** Whether this writer reads the shard's whole log as it grows. */
   isFollowed?(shard: number): boolean;
@@ -157,6 +159,7 @@ export interface LedgerContext extends ReaderContext, WriterOptions {
 export interface LedgerCounters {
   /** The number of attempts to append a transaction, including those that another writer won. */
   transactions: number;
+  /** How often a shard's lock could not be taken, because of a timeout or a transient error. */
   lockTimeouts: number;
   snapshots: number;
   transactionsRead: number;
@@ -169,6 +172,7 @@ export const freshCounters = (): LedgerCounters => ({
   transactionsRead: 0,
 });
 
+/** The answer to a request that changes an item's phase: the new phase, or why it was refused. */
 export type Moved =
   | { readonly ok: true; readonly phase: Exclude<ItemPhase, 'leased'> }
   | { readonly ok: false; readonly refusal: LeaseRefusal };

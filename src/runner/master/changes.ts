@@ -66,27 +66,32 @@ export class Changes {
    * before any input is selected.
    */
   private numbers: Map<string, number> | undefined;
+  /** This master's options and ports, and the first view that it was a member of. */
   private readonly firstMembership: Membership;
   private readonly fatal: (error: unknown) => void;
   private readonly revision: () => JobRevision;
   /** The last transaction of each shard before this master began to work. */
   private until: readonly number[] = [];
   private ledger: Ledger | null = null;
+  /** The command's programs as they are after `--setup`. Undefined until it has finished. */
   private afterSetup: readonly Program[] | undefined;
+  /** Resolves once the rerun decisions have been made again after `--setup`. */
   private reloaded: Promise<void> | undefined;
   /** Which results of earlier runs are outdated or lost. Null until they have been read. */
   private earlier: ResultsEvaluation | null = null;
+  /** Tracks which item's output each `--makes` path holds. Created on first use. */
   private owners: DeclaredOwners | undefined;
   /**
    * Tracks the output files that earlier commands wrote without declaring them. Null with
    * `--makes`, and until the results of earlier runs have been read.
    */
   private written: WrittenPaths | null = null;
+  /** Detects output files that were changed outside the job. */
   private readonly outputs: OutputChanges | undefined;
   /** Some item had started but not finished when this master started. */
   private wasInterrupted = false;
   private isWatching = false;
-  /** The events and the warnings that were emitted. */
+  /** The events and warnings emitted so far, so that none is repeated. */
   private readonly reported = { events: new Set<string>(), warnings: new Set<string>() };
 
   constructor(
@@ -104,6 +109,10 @@ export class Changes {
     this.outputs = versions?.outputChanges?.(timeMarksOf(directory, view.epoch, view.view));
   }
 
+  /**
+   * What the scheduler needs to record the programs and files on which each attempt depends.
+   * Undefined if this master cannot compare files.
+   */
   get recording(): DependenciesContext | undefined {
     const { ports, view, options } = this.firstMembership;
     const awaitsSetup = options.rerun === 'changed' && ports.versions?.setUp !== undefined;
@@ -135,7 +144,10 @@ export class Changes {
     return { verdicts: this.verdicts, numbers: this.numbers };
   }
 
-  /** Call this once the ledger is recovered. */
+  /**
+   * Notes where the ledger ended before this run, and populates the maps that `rerunRule` returned.
+   * Call this once the ledger is recovered.
+   */
   async load(ledger: Ledger): Promise<void> {
     const reruns = this.firstMembership.options.rerun === 'changed';
     if (reruns || this.numbers !== undefined) await ledger.recoverDeferred();
@@ -159,6 +171,10 @@ export class Changes {
     this.afterSetup = await readCurrentPrograms(versions);
   }
 
+  /**
+   * Waits for `--setup`, which may change the command's programs, and then makes the rerun
+   * decisions again. Stops waiting if `signal` aborts.
+   */
   private async reloadAfterSetup(signal: AbortSignal): Promise<void> {
     const { ledger } = this;
     if (ledger === null || signal.aborted) return;
@@ -251,6 +267,10 @@ export class Changes {
       ports.log.warn(DESPITE_QUIET, text);
   }
 
+  /**
+   * Warns about output files that were written without `--makes` and are now missing, and about
+   * inputs that were reverted to an earlier version.
+   */
   private async reportUndeclared(ledger: Ledger): Promise<void> {
     const { options, ports } = this.firstMembership;
     if (this.written === null || this.isNewJob) return;
@@ -282,6 +302,10 @@ export class Changes {
       );
   }
 
+  /**
+   * Warns about files next to the command's scripts that are newer than the reused results. The
+   * scripts may read them, but they are not checked for changes.
+   */
   private async reportNeighbours(ledger: Ledger): Promise<void> {
     const { ports } = this.firstMembership;
     if (this.isNewJob) return;
@@ -343,6 +367,11 @@ export class Changes {
     return findPredecessors(ports, ledger.states(), this.until);
   }
 
+  /**
+   * Emits the events and warnings that explain which results are outdated or lost, skipping those
+   * already emitted. `found` holds the findings about finished items, and `predecessors` the
+   * previous versions of edited table rows.
+   */
   private async reportPlan(
     ledger: Ledger,
     found: FinishedFacts | null,
@@ -377,8 +406,8 @@ export class Changes {
   }
 
   /**
-   * Determines which earlier results are outdated or lost. Null if this master cannot compare
-   * files, as in an agent.
+   * Determines which earlier results are outdated or lost, and stores the answer in `this.earlier`.
+   * Null if this master cannot compare files, as in an agent.
    */
   private async evaluate(ledger: Ledger, listed?: ListedRun): Promise<ResultsEvaluation | null> {
     const { ports, options, view } = this.firstMembership;
@@ -404,11 +433,16 @@ export class Changes {
     return this.earlier;
   }
 
+  /**
+   * Returns a function that checks whether one of the leased item's `--makes` paths holds another
+   * item's output. In a rerun, the check waits for all inputs to be listed, or until `isOver`
+   * returns true.
+   */
   private conflictOf(lease: Lease, isOver: () => boolean): ConflictOf {
     const { ledger, firstMembership } = this;
     const { versions, clock } = firstMembership.ports;
-    // This checks whether another item declares the same output path. A new job can skip it,
-    // because the input scan has already checked all items for such conflicts.
+    // A new job can skip the check, because the input scan has already checked all items for such
+    // conflicts.
     if (ledger === null || versions === undefined || this.isNewJob) return async () => null;
     this.owners ??= new DeclaredOwners({
       ports: firstMembership.ports,

@@ -12,6 +12,7 @@ import type { MasterControl, Membership } from './membership.ts';
 import type { MasterOptions } from './options.ts';
 import { TimeUp } from '../../coordinator/lifecycle/outcome.ts';
 
+/** The interval at which the remaining time is checked. */
 const CHECK_MS = 1_000;
 
 /** Whether the time limit, and not a user, made this master kill its commands. */
@@ -50,6 +51,8 @@ export const withTimeLimit = (
   control: MasterControl,
 ): TimeLimitedControl => {
   if (maxTime === undefined) return { control, dispose: () => undefined };
+  // The time available for commands: the limit, less the time reserved for exiting and for the kill
+  // grace period.
   const workMs = maxTime.ms - reserveMs(maxTime.ms) - graceWithin(maxTime.ms, killGraceMs);
   const untilMs = clock.now() + workMs;
   const needed = new DurationEstimate({ timeoutMs, workMs });

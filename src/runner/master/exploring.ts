@@ -21,7 +21,8 @@ import type { Membership } from './membership.ts';
 const newBugEvents =
   ({ view, incarnation, control, ports }: Membership): OnEntry =>
   ({ incarnation: writer, totals, bugs: changed = [] }, before, isPast) => {
-    // A fixed bug that reappears also counts as new.
+    // Count the bugs that now have a kept crashing input and had none before. A fixed bug that
+    // reappears therefore also counts as new.
     const { length: count } = changed.filter(
       ({ bug, kind, kept }) =>
         kind === 'crash' && kept > 0 && (before.bugs.get(bug)?.kept ?? 0) === 0,

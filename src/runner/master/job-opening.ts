@@ -26,6 +26,11 @@ import { createLedgerOpener } from '../steering/ledger-opener.ts';
 
 type Run = Readonly<Record<'revision' | 'selection', number>>;
 
+/**
+ * Returns the number of the run's selection. A run with input options starts a new one, numbered
+ * after its view. It continues the latest one instead if this master is rejoining the run, or if an
+ * earlier master started that selection with the same command line.
+ */
 const openSelection = async (membership: Membership): Promise<number> => {
   const { options, ports, view, isReturning = false } = membership;
   if (options.ownSelections !== undefined) {
@@ -76,7 +81,11 @@ export const openAsRoot = async (
   // start.
   if (options.explore !== undefined)
     await ports.directory.makeDirectory(layout.coverage(view.epoch));
+  // The number of shards is fixed for good, so a job that more masters may join gets the maximum.
+  // That is skipped if an in-process program (`feeder`) supplies the items.
   const mayGrow = options.join !== undefined && membership.control.feeder === undefined;
+  // An agent (`control.member`) without input options may never add an item, so the shards can be
+  // created on demand.
   const defersLedger =
     membership.control.member !== undefined && ports.corpus(view.epoch).namesInputs?.() === false;
   const job = await ensureJobRecord(ports.directory, {

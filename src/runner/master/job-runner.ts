@@ -47,6 +47,9 @@ export class JobRunner implements MemberWork {
   private readonly lifecycle: MasterLifecycle;
   private readonly job: JobWork;
   private readonly steering: Steering;
+  /**
+   * The final statistics of all masters, or only of this one if it left early. Null until `finish`.
+   */
   private statistics: PayloadStatistics[] | null = null;
   /**
    * The job's final counts, if an agent's program left with all items finished (see
@@ -93,6 +96,7 @@ export class JobRunner implements MemberWork {
     this.job.opened?.work.tick();
   }
 
+  /** `fromRoot` runs a step on the root master only, and gives its result to every master. */
   async open(fromRoot: (step: () => Promise<RootValues>) => Promise<RootValues>): Promise<void> {
     const { membership, job, steering } = this;
     const { ports, view } = membership;
@@ -129,6 +133,7 @@ export class JobRunner implements MemberWork {
     return new JobInView({ ...parts, membership, lifecycle, job, steering });
   }
 
+  /** Returns whether this master has added its share of the inputs to the ledger. */
   leaveView(next: View): boolean {
     this.takeShares(next);
     this.job.opened?.ledger.owners.forgetPending();
@@ -136,8 +141,8 @@ export class JobRunner implements MemberWork {
   }
 
   /**
-   * If a dropped master had not finished adding its share of the inputs, divides the inputs again
-   * among the remaining members [P-184].
+   * If a master that the next `view` drops had not finished adding its share of the inputs, divides
+   * the inputs again among the remaining members [P-184].
    */
   private takeShares(view: View): void {
     const { membership, job } = this;
@@ -188,6 +193,10 @@ export class JobRunner implements MemberWork {
     throw new FlockstepError('E_SHUTDOWN', text);
   }
 
+  /**
+   * Chooses the exit status and message. `kind` is 'quiescent' if no work is left, 'drained' if the
+   * job was asked to stop, and 'left' if only this master asked to leave.
+   */
   private exitStatus(kind: OrderlyExit['kind']): ExitStatus {
     const { control, options } = this.membership;
     if (kind === 'quiescent' && options.scope !== undefined) {

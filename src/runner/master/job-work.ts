@@ -52,7 +52,9 @@ type Run = JobRevision & { readonly selection: number };
 /** The components that exist once the job is open. */
 interface OpenJob extends OpenWorkload {
   readonly ledger: Ledger;
+  /** Claims items and hands them to the workers. */
   readonly work: Scheduler;
+  /** Reads the job's inputs and stores its results. Every job has one, not only an exploration. */
   readonly corpus: CorpusPort;
   /** Mutable, because the root master of a later view may start a new run. */
   run: Run;
@@ -82,8 +84,10 @@ export class JobWork {
   opened: OpenJob | null = null;
   /** Recent failures of all members. Filled only while this master is root. */
   readonly failures = new LatestFailures();
+  /** This master's options and ports, and the first view that it was a member of. */
   private readonly firstMembership: Membership;
   private readonly lifecycle: MasterLifecycle;
+  /** If this master has just stalled, suspends work until the request log has been read again. */
   private readonly checkStall: () => void;
   /** Callbacks from the job's components to the master. See `WorkContext`. */
   readonly hooks = {
@@ -100,9 +104,11 @@ export class JobWork {
    * `isReady` is set, because a shard cannot be written while its log is loading.
    */
   private readonly bring = deferred<SubmitInput>();
+  /** Resolves once workers can follow `Cluster.map` calls, which is after the ledger is fenced. */
   private readonly mapsOpen = deferred<MapCalls>();
   /** True once the ledger has been read and `poolReady` has resolved. */
   isReady = false;
+  /** The promise that `ready` returns. Null until its first call. */
   private load: Promise<void> | null = null;
   /** Workers that became ready before the ledger was opened. */
   private readonly readyEarly: number[] = [];
@@ -112,8 +118,11 @@ export class JobWork {
    */
   private backgroundTasks: Promise<void> = Promise.resolve();
   private backgroundTaskCount = 0;
+  /** Tracks whether the requested input scans have completed. */
   private scans: Scans = NO_SCANS;
+  /** Resolves when the latest input scan has ended. */
   private importing: Promise<void> = Promise.resolve();
+  /** True if the command line has input options. */
   private namesInputs = false;
   /** True once this master, as root, knows that all inputs are listed [P-163]. */
   private isListed = false;
@@ -158,6 +167,7 @@ export class JobWork {
     this.poolReady.catch(handledElsewhere);
   }
 
+  /** Returns a function that starts the workers, or undefined if they do not start on demand. */
   private starterOnDemand(pool: WorkerPool): (() => void) | undefined {
     const onFailure = (error: unknown): void => {
       // Ignore the failure during a stop, because a launcher that signals all processes kills a
@@ -303,6 +313,7 @@ export class JobWork {
     return new MapCalls(work, { corpus, ledger, clock: ports.clock, timeoutMs, isResumed });
   }
 
+  /** The ledger options that apply `cancel` requests made before their items were listed. */
   private heldCancels(corpus: CorpusPort): Pick<SelectorOptions, 'heldCancels' | 'onHeldCancel'> {
     const { ports, requests, view } = this.firstMembership;
     let held: ReturnType<typeof readHeldCancels> | undefined;
@@ -359,7 +370,8 @@ export class JobWork {
   }
 
   /**
-   * Called once the lock is proved in `view`. Switches the ledger to that view and resumes work.
+   * Switches the ledger to `view` and resumes work. Call this once the lock is proved in that view.
+   * `awaitRequests` must resolve when the stored user requests have been applied.
    */
   resume(view: View, awaitRequests: () => Promise<void>): void {
     const { ledger, work, run, mapCalls, explorer, hybrid } = this.parts;
@@ -497,6 +509,10 @@ export class JobWork {
     this.queueBackgroundTask(() => this.endListing());
   }
 
+  /**
+   * Records that all inputs are listed, and then reports outdated results and other notices. With
+   * `--touch`, it runs `touch` instead of reporting.
+   */
   private async endListing(): Promise<void> {
     const { ports, view, control } = this.firstMembership;
     const { ledger, work, run } = this.parts;
@@ -512,6 +528,9 @@ export class JobWork {
     await this.notices.reportWaits(ledger);
   }
 
+  /**
+   * Carries out `--touch`, and then stops the master if pending items remain, so that none runs.
+   */
   private async touch({ apply }: NonNullable<MasterControl['touch']>): Promise<void> {
     const { ports, view } = this.firstMembership;
     const { ledger, work } = this.parts;
@@ -544,7 +563,10 @@ export class JobWork {
       await endRerun(ports, { epoch: view.epoch, incarnation }, run, ledger);
   }
 
-  /** This does not use `SerialQueue`, because no task may run after one has failed. */
+  /**
+   * Runs `task` after all earlier ones. A failure is fatal. This does not use `SerialQueue`,
+   * because no task may run after one has failed.
+   */
   private queueBackgroundTask(task: () => Promise<void>): void {
     this.backgroundTaskCount += 1;
     this.backgroundTasks = this.backgroundTasks.then(task).then(() => {

@@ -2,6 +2,7 @@
 import { ABSENT_PROGRAM, FROM_SETUP, SETUP_PROGRAM } from '../../../base/records/items/item.ts';
 import type { Program } from '../../../base/records/record-kinds.ts';
 
+/** Whether the command has a `--setup` script, which is listed as one of its programs. */
 export const hasSetup = (programs: readonly Program[]): boolean =>
   programs.some(({ name }) => name === SETUP_PROGRAM);
 
@@ -13,8 +14,9 @@ export const dependsOnSetup = (programs: readonly Program[]): boolean =>
   programs.some((each) => isFromSetup(each) || each.sha256 === ABSENT_PROGRAM);
 
 /**
- * The names of the programs whose digest differs between `run` and `present`. If `run` lists a name
- * twice, the later entry wins.
+ * The names of the programs whose digest differs between `run`, the list recorded for an earlier
+ * command or attempt, and `present`, the current list. If `run` lists a name twice, the later entry
+ * wins.
  *
  * A program listed on only one side does not count: the command may have created it, or an older
  * release may not have detected it. Nor does a program that is now missing. However, removing

@@ -75,6 +75,7 @@ export const finishedItemOf = (item: string, name: string | null = null): NewIte
 export const itemContentOf = ({ item, content }: Pick<Lease, 'item' | 'content'>): string =>
   content ?? item;
 
+/** Converts an input to the form that is used to open its content. */
 export const openedItemOf = (input: Omit<NewItem, 'parent'>): OpenedItem => {
   const { name, adopted, stored, origin, bytes, modifiedNs, inode, unhashed } = input;
   return {
@@ -114,6 +115,11 @@ export interface HeldCancel {
   readonly reason: string;
 }
 
+/**
+ * A change that a writer asks of one shard. The members of type `OperationOf` map directly to the
+ * log operation of the same name. A `revision` field holds the number of the command's version,
+ * which is recorded with the claim.
+ */
 export type LedgerRequest =
   /**
    * Writes only the `view` operation, which excludes the writers of earlier views. Does nothing if
@@ -128,8 +134,8 @@ export type LedgerRequest =
     } & RerunRule &
       Steered)
   /**
-   * Reselects finished items in bulk (kept.ts), where that writes fewer keys than selecting each
-   * one.
+   * Reselects the finished items in `named` in bulk (kept.ts), where that writes fewer keys than
+   * selecting each one. `share` identifies the part of the inputs that the writer scanned.
    */
   | { readonly kind: 'keep'; readonly named: NamedItems; readonly share?: KeptShare | undefined }
   /** Selects all done, failed and pending items of an earlier selection. */
@@ -146,7 +152,10 @@ export type LedgerRequest =
   | OperationOf<'complete' | 'commit' | 'finish' | 'miss' | 'release' | 'revoke' | 'withdraw'>
   /** Withdraws a pending item, provided that its latest token is still `token`. */
   | { readonly kind: 'retract'; readonly item: string; readonly token: number }
-  /** Reopens the item if it has finished, claims it under `token` and ends that attempt, all in one transaction. */
+  /**
+   * Records an attempt without running a command, as `--touch` does. One transaction reopens the
+   * item if it has finished, claims it under `token`, and ends the attempt with `ending`.
+   */
   | {
       readonly kind: 'accept';
       readonly item: string;
@@ -155,7 +164,10 @@ export type LedgerRequest =
       readonly revision?: number | undefined;
       readonly ending: OperationOf<'complete' | 'commit'>;
     }
-  /** `final` is omitted, because it is derived from the item's attempt count. */
+  /**
+   * Ends an attempt that failed. The operation's `final` flag, which means that no retry follows,
+   * is omitted because it is derived from the item's attempt count.
+   */
   | Omit<OperationOf<'fail'>, 'final'>
   /** Fails a pending or leased item, whichever token it has. */
   | ({ readonly kind: 'cancel'; readonly item: string; readonly reason: string } & Steered)
@@ -172,11 +184,17 @@ export type LedgerRequestOf<Kind extends LedgerRequest['kind']> = Extract<
   { kind: Kind }
 >;
 
+/**
+ * The answer to a request. `fence` is a plain acknowledgement, used for every request that has
+ * nothing to report. `moved` gives the item's new phase after a request such as `commit` or
+ * `retry`.
+ */
 export type LedgerOutcome =
   | { readonly kind: 'fence' }
   | {
       readonly kind: 'add';
       readonly added: number;
+      /** The remaining items, which were already in the ledger and are not reopened. */
       readonly known: number;
       /** Finished items that run again. */
       readonly again: number;
@@ -190,7 +208,9 @@ export type LedgerOutcome =
   | { readonly kind: 'moved'; readonly phase: Exclude<ItemPhase, 'leased'> }
   | { readonly kind: 'refused'; readonly refusal: LeaseRefusal };
 
+/** The process that writes a transaction, and the view in which it does so. */
 export interface Writer {
+  /** The writer's ID. */
   readonly incarnation: string;
   readonly view: number;
   readonly members: readonly string[];
@@ -231,6 +251,7 @@ export type Prepared =
       readonly draft: Draft;
     };
 
+/** The JSON size allowed for one operation, excluding its fields of variable length. */
 const OPERATION_BYTES = 640;
 /** The size of one item key in a JSON array. */
 const LISTED_KEY_BYTES = 67;
@@ -275,6 +296,7 @@ const resultBytes = (request: LedgerRequest): number =>
 /** The JSON size of one program or file entry, excluding its name. */
 const VERSION_BYTES = 96;
 
+/** An upper bound of the JSON size of the programs, files and paths recorded with a result. */
 const dependencyBytes = ({
   programs = [],
   namedFiles = [],
@@ -415,6 +437,10 @@ const prepareKeep = (
   return { kind: 'fence' };
 };
 
+/**
+ * Adds, selects or reopens each item. An item whose key belongs to another input is skipped, and
+ * returned in `twins` so that the caller can submit it under a different key.
+ */
 const prepareAdd = (
   draft: Draft,
   { items, cancel, ...rule }: LedgerRequestOf<'add'>,
@@ -443,7 +469,10 @@ const prepareAdd = (
   return { kind: 'add', added, again, known: items.length - added - again - twins.length, twins };
 };
 
-/** The operation that brings an item into the selection; null if it needs none. */
+/**
+ * The operation that brings a scanned input, `found`, into the selection; null if it needs none.
+ * `known` is its item's state, or undefined if the item is new.
+ */
 const selectionOperationFor = (
   found: NewItem,
   known: ItemState | undefined,
@@ -478,8 +507,8 @@ const selectionOperationFor = (
 };
 
 /**
- * The input fields that a `select` operation must store for this item, or null if the stored ones
- * need no update.
+ * The input fields that a `select` operation must store for an item, or null if the stored ones
+ * need no update. `known` is the item in the ledger, and `found` is its input as just scanned.
  */
 export const selectedInput = (
   known: ItemState,
@@ -602,6 +631,7 @@ const prepareAccept = (
   return prepareMove(draft, ending);
 };
 
+/** A request that ends a lease, or otherwise changes the phase of an item under a given token. */
 type Move = Exclude<Extract<LedgerRequest, { token: number }>, { kind: 'retract' | 'accept' }>;
 
 const prepareMove = (draft: Draft, request: Move): LedgerOutcome => {

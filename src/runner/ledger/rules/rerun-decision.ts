@@ -8,7 +8,7 @@ import type { ItemState } from '../../../base/records/items/item.ts';
  * date. None of them causes a rerun.
  */
 export interface Doubts {
-  /** The paths that have changed while a command ran. */
+  /** The paths that changed while a command ran, so that it may have read either version. */
   readonly doubted: readonly string[];
   /** The directories that are too large to compare. */
   readonly unlisted: readonly string[];
@@ -31,7 +31,7 @@ export type RerunDecisions = ReadonlyMap<string, RerunDecision>;
 
 /**
  * The programs and files edited since the item's last attempt, or undefined if there is no decision
- * for that attempt.
+ * for that attempt. `grants` counts the item's leases, and so equals that attempt's token.
  */
 export const editedFor = (
   decisions: RerunDecisions | undefined,

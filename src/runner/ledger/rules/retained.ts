@@ -20,7 +20,8 @@ export const withoutRetained = (item: ItemState): ItemState => {
 /**
  * Whether the old result survives an operation. A new command may overwrite the old files, and the
  * ledger does not record when it starts. So when a lease ends, the result survives only if the
- * holder reports that it never started the command.
+ * holder reports that it never started the command: with an `unstarted` release, a `miss`, or a
+ * failure without a result.
  */
 const keepsResult = (before: ItemState, operation: ItemOperation, after: ItemState): boolean => {
   if (after.phase === 'withdrawn') return false;
@@ -29,7 +30,10 @@ const keepsResult = (before: ItemState, operation: ItemOperation, after: ItemSta
   return operation.kind === 'miss' || (operation.kind === 'fail' && operation.result === undefined);
 };
 
-/** Returns `after` with `retains` set or cleared, depending on whether the earlier result survives the operation. */
+/**
+ * Returns `after` with `retains` set or cleared, depending on whether the earlier result survives
+ * the operation.
+ */
 export const withRetention = (
   before: ItemState,
   operation: ItemOperation,
@@ -47,6 +51,7 @@ export const withRetention = (
 interface Shard {
   readonly items: ItemTable;
   readonly selection: number;
+  /** The number of items with a result that are outside the selection. */
   earlier: number;
 }
 

@@ -13,8 +13,8 @@ import { limitAtStep } from '../../../base/records/items/needs.ts';
 import type { ShardState } from './ledger.ts';
 
 /**
- * The remaining delay as seen from `host`. It is the full delay if the attempt failed on another
- * host.
+ * The remaining delay as seen from `host`, whose wall clock reads `wallMs`. It is the full delay if
+ * the attempt failed on another host.
  */
 export const delayLeftMs = (delay: Delay, host: string, wallMs: number): number =>
   delay.host === host ? Math.max(0, delay.ms - Math.max(0, wallMs - delay.since)) : delay.ms;
@@ -22,6 +22,7 @@ export const delayLeftMs = (delay: Delay, host: string, wallMs: number): number 
 export class RetryWaits {
   private readonly clock: Pick<Clock, 'now' | 'wall'>;
   private readonly host: string;
+  /** This run's delay before each successive retry. The last one applies to all later retries. */
   private readonly delaysMs: readonly number[];
   /** The token of each item's failed attempt, and when its wait began. */
   private readonly waits = new Map<string, { readonly token: number; readonly sinceMs: number }>();
@@ -42,6 +43,7 @@ export class RetryWaits {
     return { ms, since: Math.ceil(clock.wall()), ...(host === '' ? {} : { host }) };
   }
 
+  /** Starts and ends waits according to a transaction's operations. */
   note(operations: readonly Operation[]): void {
     for (const operation of operations) {
       if (operation.kind === 'claim' || operation.kind === 'cancel')
@@ -51,6 +53,7 @@ export class RetryWaits {
     }
   }
 
+  /** Starts the waits of the delayed items in a shard that was loaded from a snapshot. */
   noteSnapshot({ pending, items }: ShardState): void {
     for (const item of pending.delayed) {
       const { grants = 0, delay } = items.get(item) ?? {};
@@ -83,6 +86,10 @@ export class RetryWaits {
       }
   }
 
+  /**
+   * Returns the monotonic time at which the wait after the attempt `token` began. The first call
+   * for an attempt computes and records that time.
+   */
   private sinceMs(item: string, token: number, delay: Delay): number {
     const known = this.waits.get(item);
     if (known?.token === token) return known.sinceMs;

@@ -26,6 +26,7 @@ export interface CommandChange {
   readonly edited: readonly string[];
 }
 
+/** A job's current revision, and how it relates to the earlier ones. */
 export interface JobRevision {
   readonly revision: number;
   /** All revisions up to this one, oldest first. */
@@ -38,6 +39,11 @@ export interface JobRevision {
 
 const COMMAND_TEXT_MAX = 1024;
 
+/**
+ * Describes a run's command line. `rerun` is its `--rerun` mode, and `declared` holds the paths
+ * that it declares, such as those of `--makes`. The command's text is only for display, and may be
+ * truncated. Commands are compared by their digest.
+ */
 export const revisionRequest = (
   command: readonly string[],
   programs: readonly Program[],

@@ -19,10 +19,14 @@ const digestOf = ({ bytes, modifiedNs, inode }: SizeAndTime): Buffer =>
     MARK_BYTES - SELECTION_BYTES,
   );
 
+/** Whether the mark was written for a file with this size, modification time and inode. */
 export const isMarkedWith = (mark: Buffer, file: SizeAndTime): boolean =>
   digestOf(file).equals(mark.subarray(SELECTION_BYTES));
 
-/** Leaves the digest unchanged if the state has no modification time. */
+/**
+ * Stores the item's selection number and the digest of its file's metadata in `mark`. Leaves the
+ * digest unchanged if the state has no modification time.
+ */
 export const writeMark = (mark: Buffer, state: ItemState): void => {
   const { selection = 0, bytes, modifiedNs, inode } = state;
   mark.writeUInt32BE(selection, 0);

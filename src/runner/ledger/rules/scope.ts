@@ -12,7 +12,7 @@ export interface ItemScope {
    * input.
    */
   readonly identities: ReadonlySet<string>;
-  /** A digest of the names as they were typed. */
+  /** A digest of the names as they were typed, used to recognize a run with the same `--only`. */
   readonly digest: string;
   /**
    * True if some of the named inputs were rejected, which makes the run exit with a failure status.
@@ -22,6 +22,7 @@ export interface ItemScope {
   readonly awaitsEarlierStep: boolean;
 }
 
+/** Whether `--only` names this input. Always true if there is no scope. */
 export const isInScope = (
   scope: ItemScope | undefined,
   input: Parameters<typeof inputIdentityOf>[0] | undefined,

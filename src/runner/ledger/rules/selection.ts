@@ -29,9 +29,11 @@ export const isSetAside = (item: ItemState, selection: number): boolean =>
 export const hasResult = ({ phase }: ItemState): boolean =>
   phase === 'done' || phase === 'committing';
 
+/** Whether the item has a result, but is not in the current selection. */
 export const isEarlierResult = (item: ItemState, selection: number): boolean =>
   hasResult(item) && !isSelected(item, selection);
 
+/** Returns the item, marked as belonging to `selection`. */
 export const inSelection = (item: ItemState, selection: number): ItemState =>
   selection === 0 ? item : merged(item, { selection });
 
@@ -74,7 +76,10 @@ export const isOutdated = (key: string, item: ItemState, rule: RerunRule): boole
   return edited === undefined ? rule.outdated?.has(item.round ?? 0) === true : edited.length > 0;
 };
 
-/** The operation needed to bring an existing item into the run, or null if none is needed. */
+/**
+ * The operation needed to bring an existing item into the run, or null if none is needed. 'again'
+ * makes the item pending again, whereas 'select' leaves its phase unchanged.
+ */
 export const operationFor = (
   key: string,
   item: ItemState,
@@ -88,7 +93,11 @@ export const operationFor = (
   return phase === 'failed' && rule.retriesFailed === true ? 'again' : 'select';
 };
 
-/** A known item keeps its `{#}`, because commands name their output after it. */
+/**
+ * Returns the scanned input `found` with the `{#}` of the stored item `known`. An item keeps its
+ * `{#}` because commands name their output after it. The input's position in the list is stored
+ * separately if it differs from that number.
+ */
 export const withNumberOf = (known: ItemState, found: ItemInput): ItemInput => {
   const number = known.parameters?.find(({ name }) => name === ITEM_NUMBER);
   if (number === undefined || found.parameters === undefined) return found;

@@ -3,7 +3,8 @@
  * about them. Each shard has exactly one owner, for any number of members and shards.
  *
  * A position is a transaction number in a shard's log. `knownPositions` holds, for each shard, the
- * highest position that is known to exist.
+ * highest position that is known to exist. `size` is the number of members in the view, except
+ * where it is the size of a set of items.
  */
 import { RANKS_NAMED_MAX } from '../../../base/records/limits.ts';
 import type { ShardState } from './ledger.ts';
@@ -14,6 +15,7 @@ import type { Frame } from '../../../base/records/record-kinds.ts';
 
 /** The work report that a master publishes in its state file. */
 export type WorkReport = NonNullable<Frame['work']>;
+/** A member's item counts for the shards that it owns, stored in the report's `home` field. */
 export type OwnShardsReport = NonNullable<WorkReport['home']>;
 /** The part of a report that is only displayed. */
 export type StatusReport = NonNullable<WorkReport['shown']>;
@@ -108,6 +110,7 @@ export const withUnreadPending = (
   return { ...report, home: { ...home, pendingIn: [...home.pendingIn, ...unread] } };
 };
 
+/** Adds up the item counts of several groups of shards. */
 export const sumOf = (parts: readonly LedgerCounts[]): LedgerCounts => {
   const sum = (key: keyof LedgerCounts): number =>
     parts.reduce((total, part) => total + (part[key] ?? 0), 0);
@@ -138,7 +141,17 @@ const byBacklog = (homes: readonly OwnShardsReport[]): number[] => {
   return [...new Set(sorted.flatMap(({ pendingIn }) => pendingIn))];
 };
 
-/** `reports` is indexed by rank, with null for a member that has not reported in this view. */
+/**
+ * Builds the root master's summary. `reports` is indexed by rank, with null for a member that has
+ * not reported in this view. `mail` is passed through: `calling` lists the ranks that have calls
+ * for other members, and `mailed` is true if any call was written to a mailbox file.
+ *
+ * The other fields are combined from the members' reports:
+ * - `imported`: every member has added its share of the inputs to the ledger.
+ * - `hungry`: the number of idle workers.
+ * - `failing`: the ranks whose commands all fail immediately.
+ * - `taken`: the number of leases claimed by members that are not failing.
+ */
 export const combineReports = (
   reports: readonly (WorkReport | null)[],
   mail: Pick<ViewReport, 'calling' | 'mailed'>,

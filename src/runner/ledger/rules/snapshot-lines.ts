@@ -29,8 +29,11 @@ import { Pack } from './pack.ts';
 const ROWS_PER_LINE = 768;
 
 export interface CapturedLines {
+  /** The items to write as item lines, with their keys. */
   readonly items: readonly (readonly [string, ItemState])[];
+  /** For each pack, a function that encodes it. */
   readonly packs: readonly (() => Buffer)[];
+  /** The table of done items, as it was when captured. */
   readonly rows: CapturedRows;
   /** The numbers of the done rows to write. */
   readonly entries: Uint32Array;
@@ -43,6 +46,7 @@ export interface ParsedLines {
   doneRows: number;
 }
 
+/** `hasRecords` is true if each row is followed by the digest of its result record. */
 const rowBytesOf = (hasRecords: boolean): number =>
   STORED_ROW_BYTES + (hasRecords ? RECORD_BYTES : 0);
 
@@ -88,7 +92,7 @@ const parseDone = (parsed: ParsedLines, { rows, hasRecords }: DoneRows): string 
   return null;
 };
 
-/** Returns why the line is invalid, or null. */
+/** Adds a line to `parsed`. Returns why the line is invalid, or null. */
 export const parseLine = (parsed: ParsedLines, { tag, bytes }: SnapshotLine): string | null => {
   if (tag === UNTAGGED) {
     const older = upgradeDoneRows(bytes, STORED_ROW_BYTES);

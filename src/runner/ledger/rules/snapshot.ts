@@ -46,6 +46,10 @@ export interface CapturedShard extends CapturedLines {
   readonly header: Omit<Snapshot, 'schema' | 'incarnation' | 'bytes' | 'sha256' | 'digest'>;
 }
 
+/**
+ * Copies the header fields from a `ShardState`, which documents them. The exception is `kept`, the
+ * number of items that are not done.
+ */
 const headerOf = (state: ShardState): Omit<CapturedShard['header'], 'done'> => {
   const { epoch, shard, shards, number, last, segment, view } = state;
   const { selection, earlier, failedBefore, applied, features } = state;
@@ -119,7 +123,10 @@ export const captureChanges = (
   };
 };
 
-/** Encodes a snapshot or a delta in steps, and returns the bytes of its file. */
+/**
+ * Encodes a snapshot or a delta in steps, and returns the bytes of its file. `incarnation` is the
+ * writer's ID.
+ */
 export function* encodeSnapshot(
   captured: CapturedShard,
   incarnation: string,
@@ -223,7 +230,10 @@ export function* decodeSnapshot(
   return { ok: true, state, header };
 }
 
-/** Describes the first difference between two states of a shard. Returns null if they are equal. */
+/**
+ * Describes the first way in which the shard state `other` differs from `one`. Returns null if they
+ * are equal.
+ */
 export const difference = (one: ShardState, other: ShardState): string | null => {
   for (const key of ['epoch', 'shard', 'shards', 'number', 'last', 'segment', 'rolled'] as const)
     if (one[key] !== other[key]) return `${key} is ${other[key]} instead of ${one[key]}`;
@@ -243,6 +253,7 @@ export const difference = (one: ShardState, other: ShardState): string | null =>
   return one.items.size === other.items.size ? null : 'it holds items that were never added';
 };
 
+/** The fields of an item's state that `difference` compares. */
 const ITEM_KEYS = [
   'phase',
   'name',

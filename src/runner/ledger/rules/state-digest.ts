@@ -21,6 +21,10 @@ export interface LedgerDigests {
 
 export interface ShardDigests extends LedgerDigests, Pick<ShardState, 'selection'> {}
 
+/**
+ * The offset of a row's mark: the selection number and file metadata that later runs update
+ * (row-mark.ts).
+ */
 const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
 /**
  * Hashed in place of an item's selection number if the item is in the current selection. The real
@@ -28,6 +32,7 @@ const MARK_AT = STORED_ROW_BYTES - MARK_BYTES;
  */
 const PRESENT = -1;
 
+/** Mixes a 32-bit word into one half of a 64-bit hash. Each half has its own `factor`. */
 const mix = (state: number, word: number, factor: number): number => {
   const product = Math.imul(state ^ word, factor);
   return product ^ (product >>> 15);
@@ -58,6 +63,7 @@ const sumsOfDone = ({ items, selection }: ShardState): Record<keyof LedgerDigest
     const end = rows.hasRecord(entry) ? row.byteLength : MARK_AT;
     let low = 0;
     let high = 0;
+    // Hash the row four bytes at a time, skipping the mark, which changes on reselection.
     for (let at = 0; at < end; at += at + 4 === MARK_AT ? 4 + MARK_BYTES : 4) {
       low = mix(low, row.getInt32(at), LOW_FACTOR);
       high = mix(high, row.getInt32(at), HIGH_FACTOR);

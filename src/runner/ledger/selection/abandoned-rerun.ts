@@ -52,7 +52,7 @@ interface UnreplacedResults {
   readonly count: number;
   /** Whether the job has such results outside the selection. */
   readonly hasOthers: boolean;
-  /** Null if there is nothing new to report. */
+  /** The warning, or null if there is nothing new to report. */
   readonly text: string | null;
 }
 
@@ -75,6 +75,11 @@ export const countUnreplacedResults = (
   return { count, hasOthers, text: count > reported ? text : null };
 };
 
+/**
+ * Records that the warning was given, so that it is not repeated. If there are no unreplaced
+ * results outside the selection, no later run can reuse more of them, so the revision is marked as
+ * ended. Otherwise the reported count is stored in the name of a marker directory.
+ */
 export const markReported = async (
   ports: ReadPorts,
   epoch: string,

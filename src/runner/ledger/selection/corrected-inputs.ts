@@ -10,7 +10,7 @@ import type { Selector } from './selector.ts';
 /**
  * Whether the item is an input whose content can change while its name stays the same. That applies
  * to the user's files, and to values with an `origin`: a stable name assigned by a pipeline step or
- * by `--name`.
+ * by `--name`. It does not apply to `adopted` items, which are output files of other items.
  */
 const isFile = ({
   adopted,

@@ -28,6 +28,7 @@ export interface JobOptions {
   readonly shardsOfNew: number;
   /** The digest of the options (64 hex). A resumed job may have other options. */
   readonly configuration: string;
+  /** This master's ID, which is recorded if it creates the job. */
   readonly incarnation: string;
   /**
    * Whether a new job identifies an input by name and content (the default), or by content alone.
@@ -77,6 +78,10 @@ export const warnOfUnusedIdentity = (
     );
 };
 
+/**
+ * Creates job.json unless it exists, and returns the stored record. Throws if that record is
+ * damaged, or if the job has a different number of shards than `options` requires.
+ */
 export const ensureJobRecord = async (
   directory: SharedDirectory,
   options: JobOptions,

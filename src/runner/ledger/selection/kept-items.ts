@@ -24,13 +24,14 @@ const SELECTED_AT_ONCE = 1024;
 
 export class KeptItems {
   private readonly ledger: KeptLedger;
+  /** The items collected since the last `write`, by shard. */
   private named = new Map<number, NamedItems>();
 
   constructor(ledger: KeptLedger) {
     this.ledger = ledger;
   }
 
-  /** The item must already be in the ledger. */
+  /** Collects an item for the next `write`. The item must already be in the ledger. */
   note(item: string): void {
     const shard = shardOf(item, this.ledger.shards);
     let named = this.named.get(shard);
@@ -56,6 +57,7 @@ export class KeptItems {
   private async writeShard(shard: number, named: NamedItems, share?: KeptShare): Promise<void> {
     const { submit, stateOf, selection } = this.ledger;
     await submit(shard, { kind: 'keep', named, share });
+    // The bulk operation has size limits. Select any items that it left out individually.
     const items: NewItem[] = [];
     for (const item of named.unselected(stateOf(shard).items, selection()))
       if (items.push(finishedItemOf(item)) === SELECTED_AT_ONCE)

@@ -28,10 +28,12 @@ interface Publication {
 /** The last publication of each name, by `keyOfName`. */
 export type Publications = Map<string, Publication>;
 
+/** A marker directory's name: `<keyOfName>.<publication time in ns>.<item key>`. */
 const MARK = /^([0-9a-f]{32})\.([0-9]{1,20})\.([0-9a-f]{64})$/;
 
 export const keyOfName = (name: string): string => nameDigest(name).toString('hex');
 
+/** Stores a publication in `latest`, unless a later one is known for the same name. */
 const note = (latest: Publications, key: string, { item, atNs }: Publication): void => {
   const known = latest.get(key);
   if (known === undefined || known.atNs < atNs) latest.set(key, { item, atNs });
@@ -57,6 +59,7 @@ export class PublishedNames {
   #latest: Publications = new Map();
   /** This master's latest marker directory for each name. */
   readonly #marks = new Map<string, string>();
+  /** The latest publication time that this master has loaded or issued. */
   #lastNs = 0n;
 
   constructor(directory: SharedDirectory, epoch: string) {

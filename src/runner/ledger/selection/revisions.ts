@@ -55,7 +55,8 @@ const readRevisions = async (
 };
 
 /**
- * Continues or creates the revision of a run, and returns its number. Only the root master calls this.
+ * Continues or creates the revision of a run, and returns its number. Only the root master calls
+ * this.
  */
 export const openRevision = async (
   ports: ReadPorts,
@@ -83,6 +84,7 @@ export const openRevision = async (
   }
 };
 
+/** Reads the revisions up to `revision`, and compares the earlier ones with it. */
 export const readRevision = async (
   ports: ReadPorts,
   epoch: string,

@@ -102,6 +102,7 @@ export const inputOptionsOf = async (
   return (selection) => known.find(({ number }) => number >= selection)?.digest;
 };
 
+/** Records that all of the selection's inputs have been listed. */
 export const markListed = (
   directory: SharedDirectory,
   epoch: string,

@@ -48,10 +48,12 @@ import type { SelectorOptions } from '../types.ts';
 import { KeptItems } from './kept-items.ts';
 import { isIntact, keepAll, type Shards } from './whole-list.ts';
 
+/** Counts what happened to the items that were brought into the selection. */
 export interface Added {
   readonly added: number;
   /** Finished items that run again. */
   readonly again: number;
+  /** The remaining items, which were already in the ledger and are not reopened. */
   readonly known: number;
 }
 
@@ -74,8 +76,10 @@ const READS_AT_ONCE = 16;
 export const KEPT_ITEMS_MIN = 100;
 
 export class Selector {
+  /** How this job decides whether two inputs are the same item. */
   identity: IdentityRule;
   selection: number;
+  /** The finished items that `noteKept` has queued for reselection in bulk. */
   readonly kept: KeptItems;
   /** True while `reselect` has updated some shards but not all. */
   isReselecting = false;
@@ -122,6 +126,7 @@ export class Selector {
     const { outdated, verdicts, retriesFailed, numbers, scope } = this.options;
     const inputs = wanted.map((item) => this.withIdentityRule(item));
     const rule = { outdated, verdicts, retriesFailed, numbers };
+    // With `--only`, items outside the scope are selected under an empty rule, so none is rerun.
     if (scope === undefined) return this.addWithDescendants(inputs, rule, signal);
     const tally = noTally();
     await this.name(
@@ -202,7 +207,10 @@ export class Selector {
     await Promise.all(submitted);
   }
 
-  /** Selects the items that programs added, because no command line can name them. */
+  /**
+   * Selects the items that agents' programs added. No command line can name them, so no input scan
+   * would select them.
+   */
   async selectAddedByPrograms(): Promise<void> {
     const items = this.states
       .flatMap((state) => (this.selection === 0 ? [] : [...state.items.addedByPrograms()]))
@@ -246,7 +254,10 @@ export class Selector {
     return Math.max(...this.states.map(({ applied }) => applied));
   }
 
-  /** Records in these shards that the requests up to `position` are applied. This reads each shard to its end. */
+  /**
+   * Records in these shards that the user requests up to `position` are applied. This reads each
+   * shard to its end.
+   */
   async markApplied(position: number, shards: Iterable<number>): Promise<void> {
     const request = { kind: 'applied', position } as const;
     await Promise.all([...new Set(shards)].map((shard) => this.ledger.submit(shard, request)));
@@ -268,6 +279,10 @@ export class Selector {
     return this.isTwin(item) ? twinOf(item) : item;
   }
 
+  /**
+   * The string that identifies an input across changes to its content: its path (`origin`) if it
+   * has one, and otherwise its name. Jobs in older formats always use the name.
+   */
   identityOf(name: string, origin?: string): string {
     return this.identity.byName ? name : (origin ?? name);
   }
@@ -316,6 +331,7 @@ export class Selector {
     return this.ledger.logs.map(({ state }) => state);
   }
 
+  /** Sets the flags that tell the ledger how this job identifies the item. See `IdentityRule`. */
   private withIdentityRule(item: NewItem): NewItem {
     const { isNamed, byName } = this.identity;
     if (isNamed && !byName) return item;
@@ -396,6 +412,10 @@ export class Selector {
     return children;
   }
 
+  /**
+   * The output files of an item's result. If the result cannot be read, runs `selectAllProduced`
+   * instead and returns no files.
+   */
   private async filesOf(item: string): Promise<readonly OutputFile[]> {
     const { grants = 0, record = '', sealed } = this.stateOf(item) ?? {};
     const held = sealed === undefined ? null : parseInlineResult(sealed);
@@ -425,6 +445,10 @@ export class Selector {
     await this.name(items, { retriesFailed: this.options.retriesFailed });
   }
 
+  /**
+   * Adds or selects the items, without their descendants, and adds the counts to `tally`. Items
+   * that turn out to be twins are submitted a second time, under their twin keys.
+   */
   private async name(
     items: readonly NewItem[],
     rule: RerunRule,
@@ -444,6 +468,7 @@ export class Selector {
 
   /**
    * Whether an item that precedes this one in the input list may not have reached its shard yet.
+   * Claiming this item now could then start the two out of order.
    */
   isAheadOfList(item: ItemState): boolean {
     for (const { position } of this.arriving) if (position < positionOf(item)) return true;
@@ -508,6 +533,11 @@ export class Selector {
     );
   }
 
+  /**
+   * Selects an item and applies a cancellation that was requested before the item was listed. If
+   * that leaves a previously finished item cancelled and without a retained result, `onHeldCancel`
+   * is called to remove the old result.
+   */
   private async selectAndCancel(
     item: NewItem,
     rule: RerunRule,

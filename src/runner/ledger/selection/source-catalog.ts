@@ -12,7 +12,10 @@ import { highestNumber } from '../../../base/records/segment.ts';
 
 const BOUND = { maxBytes: SOURCES_BYTES_MAX };
 
-/** `atLeast` is a record number that is known to exist, even if a stale listing omits it. */
+/**
+ * Reads the latest catalog, which is empty and has the number 0 if none was stored. `atLeast` is a
+ * record number that is known to exist, even if a stale listing omits it.
+ */
 export const readSources = async (
   ports: ReadPorts,
   epoch: string,
@@ -24,6 +27,10 @@ export const readSources = async (
   return readRecord(ports, layout.sourcesRecord(epoch, number), SOURCES, BOUND);
 };
 
+/**
+ * Returns the job's catalog. Its `update` applies a change to the latest record and stores the next
+ * one, starting over if another master stores that number first.
+ */
 export const sourceCatalog = (
   ports: ReadPorts,
   { epoch, incarnation }: Pick<Sources, 'epoch' | 'incarnation'>,

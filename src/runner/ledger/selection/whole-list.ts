@@ -20,6 +20,7 @@ export interface Shards {
   readonly submit: (shard: number, request: LedgerRequest) => Promise<LedgerOutcome>;
 }
 
+/** The checksum of the keys of the items that were last selected in `selection`. */
 export const checksumOf = (states: readonly ShardState[], selection: number): KeyChecksum => {
   const checksum = new KeyChecksum();
   for (const { items } of states)

@@ -22,7 +22,10 @@ import { writeImage } from './images.ts';
 import type { Snapshots } from './snapshots.ts';
 import { removeDeltas } from './deltas.ts';
 
-/** The estimated bytes of one item in a snapshot. */
+/**
+ * The estimated size of one item in a snapshot: as a plain line, in a compressed block, and as the
+ * binary row of a done item.
+ */
 const UNPACKED_BYTES = 320;
 const PACKED_BYTES = 100;
 const DONE_BYTES = 56;
@@ -61,16 +64,20 @@ export class Compaction {
    * - `bytes`, `keeps`: the size of the transactions applied since the last image, and their number
    *   of `keep` operations.
    * - `inherited`: the part of `bytes` that was replayed at startup.
+   * - `hasImported`: whether inputs were being added at any time since the last image.
    */
   #image = { number: 0, bytes: 0, inherited: 0, keeps: 0, hasImported: false };
   #wantsRoll = false;
+  /** How often the requested roll has lost its transaction number to another writer. */
   #misses = 0;
+  /** The earliest time at which a postponed roll may be requested again. */
   #notBeforeMs = Number.NEGATIVE_INFINITY;
   /**
    * The segments up to this transaction number are covered by two snapshots, and can be retired. 0
    * if there is nothing to retire.
    */
   #covered = 0;
+  /** The background task in progress, if any. */
   #working: Promise<void> | null = null;
 
   constructor(context: LedgerContext, snapshots: Snapshots) {
@@ -78,12 +85,12 @@ export class Compaction {
     this.#snapshots = snapshots;
   }
 
-  /** Call this once the log is read. */
+  /** Records where the log ended at startup. Call this once the log is read. */
   begin({ number }: ShardState): void {
     Object.assign(this.#image, { number, inherited: this.#image.bytes });
   }
 
-  /** Call this after each applied transaction. */
+  /** Accounts for an applied transaction, whose file has the size `bytes`. */
   note({ operations }: Transaction, state: ShardState, bytes: number): void {
     // Each master writes a `keep` for its share of the inputs. Together they count as one.
     for (const operation of operations)
@@ -124,9 +131,10 @@ export class Compaction {
   }
 
   /**
-   * An image is due after a snapshot, after many bulk reselections, after many inputs were added,
-   * or when the log has grown by the image's size. In the last two cases, writing waits until all
-   * inputs are added, because the image would otherwise be outdated immediately.
+   * Starts writing an image if the job is large and one is due. An image is due after a snapshot,
+   * after many bulk reselections, after many inputs were added, or when the log has grown by the
+   * image's size. In the last two cases, writing waits until all inputs are added (`isImporting` is
+   * false), because the image would otherwise be outdated immediately.
    */
   writeImageIfDue(state: ShardState, isImporting: boolean): void {
     const { number, rolled, items, shards } = state;
@@ -180,6 +188,7 @@ export class Compaction {
     });
   }
 
+  /** Starts removing the segments that two snapshots cover, unless another task is running. */
   retire(): void {
     const number = this.#covered;
     if (number === 0 || this.#working !== null) return;

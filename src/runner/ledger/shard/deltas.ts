@@ -43,6 +43,7 @@ const RANGE_BYTES_MIN = 128 * 1024;
 /** Opening a transaction file costs about as much as replaying this many bytes. */
 const FILE_BYTES = 1024;
 
+/** A delta's file name, which gives the `since` and `number` of its range. */
 const NAME = /^(0|[1-9][0-9]{0,15})-([1-9][0-9]{0,15})\.jsonl$/;
 
 /** The transactions after `since`, up to `number`. */
@@ -61,8 +62,8 @@ export const listDeltas = ({ ports, epoch }: ReaderContext, shard: number): Tran
     .toSorted((a, b) => a.since - b.since);
 
 /**
- * Whether the log contains a transaction with this number and digest. It may not if the log was
- * restored from a backup or lost its last transaction.
+ * Whether the log contains a transaction with this `number` and the digest `last`. It may not if
+ * the log was restored from a backup or lost its last transaction.
  */
 export const isInLog = (
   { ports, epoch }: ReaderContext,
@@ -99,6 +100,10 @@ export const removeDeltas = async (
       await context.ports.directory.remove(layout.delta(context.epoch, shard, range));
 };
 
+/**
+ * The range that is still growing. It ends at transaction `number` so far, and `bytes` is the cost
+ * of replaying it.
+ */
 interface OpenRange {
   readonly since: number;
   /** The digest of the transaction `since`. */
@@ -135,7 +140,10 @@ export class DeltaWriter {
     this.#open = { since: number, sinceDigest: last, changes, number, bytes: 0 };
   }
 
-  /** Call this after each transaction. With `writes`, a delta that is due is written in the background. */
+  /**
+   * Call this after each transaction is applied. `bytes` is the size of its file. If the
+   * transaction completes a range and `writes` is set, the delta is written in the background.
+   */
   after({ operations }: Transaction, state: ShardState, bytes: number, writes: boolean): void {
     const open = this.#open;
     if (open === null) return;

@@ -67,6 +67,10 @@ export interface ShardPosition {
   readonly hasReopened?: true;
 }
 
+/**
+ * `position` is where to resume; the default is the start of the log. `mentioning` restricts the
+ * first report to failures and to completion records that contain one of its strings.
+ */
 interface Options extends Pick<CompletionsQuery, 'mentioning'> {
   readonly position?: ShardPosition | undefined;
 }
@@ -75,7 +79,10 @@ export const START: ShardPosition = { number: 0, last: '', selection: 0, isAllCu
 
 const LISTING_PAUSE_MS = 100;
 
-/** Operations that neither finish an item nor change a finished one. */
+/**
+ * Operations that neither finish an item nor change a finished one. `finish` is among them because
+ * it only marks a committed result as published.
+ */
 const UNREPORTED: ReadonlySet<Operation['kind']> = new Set([
   'add',
   'claim',
@@ -120,6 +127,7 @@ class Reported {
 export class ShardFollower {
   readonly #context: ReaderContext;
   readonly #reader: ShardReader;
+  /** True once the log has been read for the first time. */
   #isRecovered = false;
   #position: ShardPosition;
   /** The state, at the saved position, of each item mentioned by a later transaction. */
@@ -134,6 +142,7 @@ export class ShardFollower {
    * then.
    */
   #skipped: { readonly before: ShardState | null } | null = null;
+  /** See `Options`. Cleared after the first call to `changes` or `skip`. */
   #mentioning: CompletionsQuery['mentioning'];
 
   constructor(
@@ -173,8 +182,9 @@ export class ShardFollower {
   }
 
   /**
-   * Reads all visible transactions. `origin` is the ID of the job's creator. Throws E_RECORD if the
-   * saved position is missing from the log for longer than a stale listing could explain.
+   * Reads all visible transactions. `origin` is the ID of the job's creator, and `shortLog` holds
+   * the whole log if the caller has prefetched it. Throws E_RECORD if the saved position is missing
+   * from the log for longer than a stale listing could explain.
    */
   async read(origin: string, shortLog: TransactionFiles | null = null): Promise<void> {
     await (this.#isRecovered
@@ -201,6 +211,10 @@ export class ShardFollower {
       await prefetchTransactions(this.#context.ports.directory, this.state, { after });
   }
 
+  /**
+   * Throws if transaction `number` is the one at the saved position but has a different digest,
+   * which means that the log was replaced.
+   */
   #checkPosition(number: number, digest: string): void {
     const position = this.#position;
     if (number > 0 && number === position.number && digest !== position.last)
@@ -243,6 +257,7 @@ export class ShardFollower {
     this.skip();
   }
 
+  /** Whether a new selection may have abandoned a rerun, and so restored an item's old result. */
   get #mayHaveRestored(): boolean {
     return this.#position.hasReopened === true && this.state.selection > this.#position.selection;
   }
@@ -286,6 +301,10 @@ export class ShardFollower {
     this.#skipped = null;
   }
 
+  /**
+   * Saves a transaction's completion records, and the prior states of the items that it may change.
+   * It must be called before the transaction is applied.
+   */
   #noteTransaction(transaction: Transaction, { items, selection }: ShardState): void {
     const isWanted = this.#mentioning && mentionsAny(this.#mentioning);
     for (const ending of completionsOf(transaction))
@@ -293,6 +312,7 @@ export class ShardFollower {
     this.#applied.add(transaction.number);
     if (this.#skipped !== null) return;
     for (const operation of transaction.operations) {
+      // A new selection restores the old results of the items that are waiting for a rerun.
       if (operation.kind === 'view' && (operation.selection ?? 0) > selection)
         for (const [item] of items.retained())
           if (!this.#priors.has(item)) this.#priors.set(item, items.get(item));
@@ -315,6 +335,10 @@ export class ShardFollower {
     yield* this.#skippedEndings();
   }
 
+  /**
+   * Reads the completion records after the saved position from the transactions that were not
+   * applied individually.
+   */
   #skippedEndings(query: Pick<CompletionsQuery, 'checks'> = {}): Iterable<CompletionRecord> {
     const isKnown = (number: number): boolean => this.#applied.has(number);
     const after = this.#position.number;
@@ -341,7 +365,10 @@ export class ShardFollower {
     return { kind: 'ended', epoch, item, token: state.grants, status, isCurrent, state, ending };
   }
 
-  /** The items that may have changed without a new completion record. */
+  /**
+   * The items that may have changed without a new completion record: all those that have ever
+   * started, or only the failed ones if `#mentioning` is set.
+   */
   *#started(reported: Reported): Generator<readonly [string, ItemState]> {
     const { items } = this.state;
     if (this.#mentioning !== undefined) return yield* items.failures();
@@ -353,6 +380,7 @@ export class ShardFollower {
     }
   }
 
+  /** Yields the changes found by comparing items with their states at the saved position. */
   *#compared(reported: Reported): Generator<ItemChange> {
     const { items, selection } = this.state;
     const earlier = (this.#skipped?.before ?? this.state).items;

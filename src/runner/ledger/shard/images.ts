@@ -26,8 +26,8 @@ const listImages = ({ ports, epoch }: ReaderContext, shard: number): number[] =>
     .map(Number);
 
 /**
- * Loads the newest usable image. Returns null if there is none, it is invalid, or a snapshot is
- * newer.
+ * Loads the newest image that does not go beyond `context.deltasUntil`. Returns null if there is
+ * none, it is invalid, or a snapshot is newer.
  */
 export const loadImage = async (
   context: ReaderContext,

@@ -37,8 +37,8 @@ export const releaseShardLock = async (
 };
 
 /**
- * Resolves to null if the lock was not acquired in time. Each view has its own lock file
- * (`layout.shardLock`).
+ * Takes a shard's lock, or resolves to null if it was not acquired in time. With `triesOnce`, it
+ * does not wait for another holder. Each view has its own lock file (`layout.shardLock`).
  */
 export const acquireShardLock = async (
   context: LedgerContext,

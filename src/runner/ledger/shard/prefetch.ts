@@ -54,8 +54,9 @@ const pathsIn = (segment: string, { after, until }: Range): string[] =>
   Array.from({ length: until - after }, (_, index) => `${segment}/${after + 1 + index}.json`);
 
 /**
- * Reads files concurrently, and returns them in the order of `paths`. No further read starts once
- * `bytesMax` bytes have been read.
+ * Reads files, `lanes` at a time, and returns them in the order of `paths`. Files in `known` are
+ * not read again, and missing or damaged ones are omitted. No further read starts once `bytesMax`
+ * bytes have been read.
  */
 const fetchFiles = async (
   { lanes, read }: Prefetcher,
@@ -112,6 +113,8 @@ const findPaths = async (
   { epoch, shard, segment, rolled }: ShardState,
   { after, until }: Range,
 ): Promise<string[]> => {
+  // `rolled` is the last transaction before the current segment. A range that starts after it needs
+  // no listing.
   const names = after >= rolled ? [segment] : ((await list(layout.shard(epoch, shard))) ?? []);
   const starts = names.map(segmentStart);
   return names.flatMap((name) => {
@@ -124,8 +127,8 @@ const findPaths = async (
 };
 
 /**
- * Call this before searching a range of transactions for finished items, and call `trimCache`
- * afterwards.
+ * Loads a range of transactions into the cache. Call this before searching the range for finished
+ * items, and call `trimCache` afterwards.
  */
 export const prefetchTransactions = async (
   directory: Directory,

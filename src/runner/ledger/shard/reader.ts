@@ -43,6 +43,7 @@ const PARALLEL_READS_MAX = 32;
  */
 const FAR_TRANSACTIONS = 128;
 
+/** The path and size of a transaction's file. */
 interface Source {
   readonly path: string;
   readonly bytes: number;
@@ -141,6 +142,10 @@ export class ShardReader {
     }
   }
 
+  /**
+   * Finds a point from which to read the log: loads a newer snapshot, or else checks that the
+   * current segment exists. Returns false if neither is visible.
+   */
   async #findBeginning(): Promise<boolean> {
     const { directory } = this.#context.ports;
     if (await this.loadNewerSnapshot()) return true;
@@ -171,6 +176,9 @@ export class ShardReader {
     return copy.ok ? copy.state : null;
   }
 
+  /**
+   * Replaces the state with `beyond` if that is further along in the log. Returns whether it did.
+   */
   #skipTo(beyond: ShardState | null): boolean {
     if (beyond === null || beyond.number <= this.#state.number) return false;
     const before = this.#state;
@@ -179,6 +187,10 @@ export class ShardReader {
     return true;
   }
 
+  /**
+   * Reads the transactions that a fresh listing shows, up to `until`, following the log into later
+   * segments.
+   */
   async readListed(until = Infinity): Promise<void> {
     for (;;) {
       const path = this.segmentPath;
@@ -213,8 +225,8 @@ export class ShardReader {
   }
 
   /**
-   * Stops at the first transaction that is damaged or not in this segment, and leaves it to
-   * `#readNext`.
+   * Reads and applies the next `count` transactions. Stops at the first that is damaged or not in
+   * this segment, and leaves it to `#readNext`.
    */
   async #readInParallel(count: number): Promise<void> {
     const { ports, epoch, counters } = this.#context;
@@ -234,6 +246,10 @@ export class ShardReader {
     }
   }
 
+  /**
+   * Reads and applies the next transaction, which is known to exist. A missing or invalid file may
+   * be a stale read, so it is retried for a bounded time before E_RECORD is thrown.
+   */
   async #readNext(): Promise<void> {
     const { ports, epoch, visibilityTimeoutMs } = this.#context;
     const { shard } = this.state;
@@ -273,7 +289,10 @@ export class ShardReader {
     }
   }
 
-  /** Applies the next transaction. Ignores one that is already applied. */
+  /**
+   * Applies the next transaction. Ignores one that is already applied. For its own transaction, a
+   * writer passes the effects that it has already computed as `prepared`.
+   */
   apply(transaction: Transaction, source: Source, prepared?: Draft): void {
     const { state } = this;
     if (transaction.number <= state.number) return;
@@ -283,6 +302,7 @@ export class ShardReader {
     this.#onApplied?.(transaction, source.bytes);
   }
 
+  /** A suffix for error messages that names the damaged snapshots, or '' if there are none. */
   #alsoDamaged(): string {
     const { damage } = this.snapshots;
     return damage === null ? '' : `; ${damage}`;

@@ -68,6 +68,7 @@ const OUTCOMES: ReadonlySet<LedgerRequest['kind']> = new Set([
   'withdraw',
 ]);
 
+/** The format extensions that a release must support to read these operations. */
 const capabilitiesFor = (
   operations: readonly Operation[],
 ): NonNullable<Transaction['requires']> => {
@@ -99,7 +100,9 @@ export class ShardLog {
    * stalled.
    */
   #stuckLockView: number | null = null;
+  /** How many times in a row another writer has taken the number that this one tried to write. */
   #lostRaces = 0;
+  /** The time, transaction number and view at which this writer last decided to take the lock. */
   #locked = { atMs: Number.NEGATIVE_INFINITY, number: 0, view: 0 };
   /**
    * The transaction number that this master is trying to write. `digest` is '' until a transaction
@@ -137,6 +140,7 @@ export class ShardLog {
   /**
    * The shard's owner calls this periodically. It starts a new segment and writes a snapshot when
    * due, and removes old segments. A reader that still needed those continues from a snapshot.
+   * `isImporting` is true while an input scan is adding items.
    */
   compact(isImporting = false): void {
     if (this.#context.halted()) return;
@@ -153,6 +157,7 @@ export class ShardLog {
     return this.#compaction.isBusy;
   }
 
+  /** Resolves when the background work on snapshots and deltas has finished. */
   async compacted(): Promise<void> {
     await Promise.all([this.#compaction.settled(), this.#deltas.settled()]);
   }
@@ -189,7 +194,10 @@ export class ShardLog {
     });
   }
 
-  /** The queued requests that may be written now. */
+  /**
+   * The queued requests that may be written now. While the master has no valid lock proof, those
+   * that decide an outcome are held back.
+   */
   get #writable(): readonly Submission[] {
     if (this.#queue.length === 0 || this.#context.mayPublish?.() !== false) return this.#queue;
     return this.#queue.filter(({ request }) => !OUTCOMES.has(request.kind));
@@ -248,8 +256,8 @@ export class ShardLog {
   }
 
   /**
-   * After a timeout, later calls try the lock without waiting. Otherwise a stalled holder would
-   * delay every claim.
+   * Takes the shard's lock, or resolves to null if that fails. After a timeout, later calls try the
+   * lock without waiting. Otherwise a stalled holder would delay every claim.
    */
   async #lock(): Promise<LockDescriptor | null> {
     const { shard } = this.state;
@@ -260,12 +268,21 @@ export class ShardLog {
     return lock;
   }
 
+  /**
+   * Returns the writer. If its next transaction enters a new view, `stopped` is set to the dropped
+   * lease holders that had been asked to stop, so that their attempts do not count as crashes.
+   */
   #withStopped(): Writer {
     const writer = this.#writer;
     if (writer.outside === true || this.state.view >= writer.view) return writer;
     return { ...writer, stopped: stoppedHolders(this.#context.ports, this.state, writer.members) };
   }
 
+  /**
+   * Writes as many queued requests as fit into one transaction, and resolves them. They stay queued
+   * if the ledger halts, the shard is in a later view, or the writer loses the race without holding
+   * the lock.
+   */
   async #writeOnce(): Promise<void> {
     const { shard } = this.state;
     const lock = this.#shouldLock() ? await this.#lock() : null;
@@ -327,6 +344,7 @@ export class ShardLog {
       return null;
     }
     const { directory, random } = this.#context.ports;
+    // The roll is part of transaction `number + 1`, so the new segment starts one after that.
     const segment = segmentName(number + 2, random.hex(16));
     await directory.makeDirectory(layout.segment(epoch, shard, segment));
     return segment;
@@ -399,6 +417,8 @@ export class ShardLog {
       loadNewerSnapshot: () => this.#reader.loadNewerSnapshot(),
     });
     this.#context.counters.transactions++;
+    // Loading a snapshot can take the state past the contested number without applying that
+    // transaction, in which case its digest stays unknown.
     const isPassed = (): boolean => contested.digest === '' && this.state.number > number;
     if (outcome === null)
       return isPassed()
@@ -436,6 +456,7 @@ export class ShardLog {
     this.#deltas.after(transaction, state, bytes, isOwn || this.#isBackfillingDeltas);
   }
 
+  /** Loads the shard's state. See `ShardReader.recover` for the parameters. */
   async recover(
     origin: string,
     isDeferred = false,
@@ -456,6 +477,7 @@ export class ShardLog {
     return this.#orFail(() => this.#reader.readUntil(number, isNeedless));
   }
 
+  /** Runs `read`. If it throws, stops the ledger and rethrows. */
   async #orFail(read: () => Promise<void>): Promise<void> {
     try {
       await read();

@@ -29,6 +29,7 @@ import { withRetry } from '../../../base/async/retry-policy.ts';
 /** Work on a large snapshot yields to timers at this interval. */
 const SLICE_MS = 10;
 
+/** The prefix that a segment's directory gets when it is renamed for removal. */
 const RETIRED = 'retired-';
 
 type Context = Pick<ReaderContext, 'ports' | 'epoch' | 'shards' | 'ended'>;
@@ -93,6 +94,8 @@ export class Snapshots {
       if (!isFlockstepError(error) || error.code !== 'E_RECORD') throw error;
       reason = error.message;
     }
+    // A snapshot that needs an unknown format extension comes from a newer release. It is not
+    // damaged, so do not fall back to an older one.
     if (decodeRecordFault(reason) === 'missing-capability')
       throw damagedRecord(ports.directory, path, reason);
     this.#damaged.set(name, reason);
@@ -135,6 +138,7 @@ export class Snapshots {
       const start = segmentStart(name);
       if (start === 0 || start > number) continue;
       const path = layout.segment(epoch, shard, name);
+      // Save the records of finished attempts, which outlive the segment, before renaming it.
       if (await saveCompletions(directory, { epoch, shard, segment: name }, yieldIfDue))
         await directory.retire(path, layout.retiredSegment(epoch, shard, name));
       // The segment appears to be empty. Removing it is safe even if the listing was stale, because

@@ -23,6 +23,7 @@ import type { LedgerContext } from '../types.ts';
 import { wasRetried, withRetry } from '../../../base/async/retry-policy.ts';
 import { ignoreFailure } from '../../../base/errors/expected-failures.ts';
 
+/** The attempt limit, except for ENOENT, which is retried until the visibility timeout. */
 const ATTEMPTS_MAX = 3;
 const PAUSE_MS = 20;
 const PAUSE_MS_MAX = 100;
@@ -59,6 +60,7 @@ export const createTransaction = async (
     } catch (error) {
       ignoreFailure(error);
       if (isDecided()) return null;
+      // The directory has already retried this error for as long as its policy allows.
       if (wasRetried(directory, error)) throw error;
       const isStore = isFlockstepError(error) && error.code === 'E_STORE';
       const isAwaited = clock.now() < untilMs && ended() === null;
