@@ -36,6 +36,10 @@ const inOrder = (deliver: Deliver): Deliver => {
   };
 };
 
+/**
+ * Returns the clock, files and message delivery of a member that runs as the simulated process
+ * `master`. `onKilled` is called if that process is killed.
+ */
 const simulatedHost = (
   world: SimulatedWorld,
   master: SimulatedMaster,
@@ -127,7 +131,10 @@ const startInMemory = async (options: ClusterOptions): Promise<TestCluster> => {
   return Promise.race([started.promise, running.then(() => started.promise)]);
 };
 
-/** Waits for all members to end, including those that are added meanwhile. Each reports its own error. */
+/**
+ * Waits for all members to end, including those that are added meanwhile. Their errors are ignored
+ * here, because each member reports its own.
+ */
 const allEnded = async (members: readonly TestMember[]): Promise<void> => {
   for (let count = 0; count < members.length; count += 1)
     await members[count]?.ended.catch(handledElsewhere);

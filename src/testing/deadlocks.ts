@@ -103,6 +103,7 @@ export class DeadlockWatch {
     this.longestTimeoutMs = Math.max(VISIBILITY_TIMEOUT_MS, ...timeouts);
   }
 
+  /** Starts watching the member with this index, and returns the observer for its messages. */
   watch(index: number): LineWatcher {
     const open = new Map<number, Operation>();
     const held = new Map<number, string>();
@@ -159,6 +160,11 @@ export class DeadlockWatch {
     );
   }
 
+  /**
+   * True if the members have been waiting without activity for too long. Anything that may still
+   * end a wait counts as activity: a deadline or abort signal, a sleep or pause that the test has
+   * scheduled, or a partition that has yet to heal.
+   */
   private areMembersStuck(): boolean {
     const { now, scheduler, faults } = this.world;
     const { visibility, negativeEntryMs, partition } = faults.plan;

@@ -68,6 +68,7 @@ export interface TestCluster<P = any> {
   close(): Promise<void>;
 }
 
+/** Returns the master options for the member with this rank. */
 export const optionsOf = (options: ClusterOptions, rank: number): MasterOptions =>
   masterOptionsOf({
     run: 'testing',
@@ -80,13 +81,18 @@ export const optionsOf = (options: ClusterOptions, rank: number): MasterOptions 
     ...options.options,
   });
 
+/** The environment in which a member and its agent run, either simulated or real. */
 export interface MemberHost {
   readonly clock: Clock;
   readonly files: ItemFiles;
   readonly writeFile: AgentWorld['writeFile'];
+  /** Schedules the delivery of a line from the member to its agent. */
   readonly toAgent: Deliver;
+  /** Schedules the delivery of a line from the agent to its member. */
   readonly toMember: Deliver;
+  /** Observes those lines in order to detect deadlocks. Used only in memory. */
   readonly watcher?: LineWatcher;
+  /** Opens the master's interfaces to files, locks and the clock, with `pool` as its workers. */
   readonly ports: (pool: WorkerPool) => Promise<MasterPorts>;
   /** Runs the master, in a simulated process if there is one. */
   readonly run: (program: () => Promise<MasterOutcome>) => Promise<MasterOutcome>;
@@ -118,6 +124,7 @@ export const addMember = async (
   return member;
 };
 
+/** Schedules `action`, which hands a message to its receiver, to run asynchronously. */
 export type Deliver = (action: () => void) => void;
 
 /**

@@ -16,16 +16,27 @@ export interface RunningAttempt {
   readonly worker: number;
   readonly lease: Lease;
   readonly assignment: Assignment;
+  /** Returns the versions of what the result depends on. Call it once the command has ended. */
   readonly dependenciesAtEnd?: DependenciesAtEnd | undefined;
-  /** Checks whether the command damaged the upstream results that it was given as input. */
+  /**
+   * Checks whether the command damaged the upstream results that it was given as input. Resolves to
+   * a description of the damage, or null if there is none.
+   */
   readonly findDamage?: (() => Promise<string | null>) | undefined;
   /** Inspects the `--makes` paths after the command has ended. */
   readonly findMade?: FindMade | undefined;
+  /**
+   * Records the state in which the command left the `--makes` paths. Call it as soon as the command
+   * has ended, whatever its outcome.
+   */
   readonly recordEnd?: (() => Promise<void>) | undefined;
 }
 
 /** The scheduler operations that are available to a workload. */
 export interface WorkLoop {
+  /**
+   * Returns the state that decides whether the master may claim items, start commands and write.
+   */
   readonly gate: () => Gate;
   /** Counts `task` as work in progress. Its failure is fatal. */
   readonly track: (task: Promise<void>) => void;
@@ -88,7 +99,10 @@ export interface Workload {
   abort(): void;
 }
 
-/** The workload in which output files are only stored. */
+/**
+ * The workload in which output files are only stored. `usesOut` is true if the command is given an
+ * {out} path.
+ */
 export const plainWorkload = (usesOut: boolean): Workload => ({
   stagesOut: usesOut,
   claimsPerResult: false,
@@ -108,7 +122,8 @@ export const plainWorkload = (usesOut: boolean): Workload => ({
 
 /**
  * The workload in which each regular output file also becomes an item. Files with equal content
- * become one item.
+ * become one item. Such an item is marked `adopted`, which means that its input is read from the
+ * stored results.
  */
 export const FEEDBACK: Workload = {
   ...plainWorkload(true),

@@ -13,6 +13,13 @@ import { unselectedIn, type AppliedSet } from './rules/reused-set.ts';
 import type { SteeringRequestOf } from './rules/state.ts';
 import { fenceShardsOf, type SteeredLedger } from './target.ts';
 
+/**
+ * The category under which an `add` request counts an item in its report:
+ *
+ * - `added`: the request makes the item part of the job's remaining work.
+ * - `open`: the item was already selected and is unfinished.
+ * - `done`, `failed`: the item has already finished in that way.
+ */
 type Kind = keyof ControlAdded;
 
 const NOTHING: ControlAdded = { added: 0, open: 0, done: 0, failed: 0 };
@@ -32,9 +39,8 @@ const countKinds = (kinds: readonly Kind[]): ControlAdded => {
 };
 
 /**
- * Lists the failed items that were last selected in the selection with this number, or in a later
- * one. This includes items that are temporarily set aside because a new run has not listed them
- * yet.
+ * Lists the failed items that were last selected in selection number `selection` or later. This
+ * includes items that are temporarily set aside because a new run has not listed them yet.
  */
 const failedIn = (selector: Selector, selection: number): string[] =>
   selector.states.flatMap(({ items: { packed } }) =>
@@ -65,14 +71,16 @@ const retry = async (selector: Selector, items: readonly string[]): Promise<numb
   return outcomes.filter(({ kind }) => kind === 'moved').length;
 };
 
+/** Adds the done items of `kept` to the current selection, without running them again. */
 export const selectReused = (selector: Selector, kept: AppliedSet): Promise<void> => {
   for (const item of unselectedIn(selector.states, kept)) selector.kept.note(item);
   return selector.kept.write();
 };
 
 /**
- * Applies an `add` request and returns its counts. Returns null if a run with different input
- * options has set the items aside, or if another process applied the request first.
+ * Applies the `add` request at log position `position`, and returns its counts. Returns null if a
+ * run with different input options has set the items aside, or if another process applied the
+ * request first.
  */
 export const applyAdd = async (
   { ports, run, selector, results, selectsDone }: SteeredLedger,
@@ -108,6 +116,7 @@ export const applyAdd = async (
   const named = items.filter((_, at) => selectsDone || before[at] !== 'done');
   await selector.add(named);
   if (selector.applied >= position) return null;
+  // An input that was corrected and added again replaces its earlier versions that failed.
   const older = await new CorrectedInputs(selector).withdrawFailed(named);
   for (const { item, token } of older) await results.supersede?.(item, token + 1);
   const failed = items.filter((_, at) => retryFailed && before[at] === 'failed');
@@ -115,6 +124,7 @@ export const applyAdd = async (
     selector,
     failed.map((item) => selector.keyOf(item)),
   );
+  // Report an item as added if this request retried it or otherwise changed its category.
   const isReopened = (item: NewItem, kind: Kind): boolean =>
     (kind === 'failed' && retryFailed) || (kind !== 'open' && kindOf(selector, item) !== kind);
   return countKinds(
@@ -125,6 +135,9 @@ export const applyAdd = async (
   );
 };
 
+/**
+ * Applies a request to retry all failed items, and counts those that are pending again as added.
+ */
 export const applyRetry = async (
   { selector }: SteeredLedger,
   { selection }: SteeringRequestOf<'retry'>,

@@ -26,7 +26,10 @@ export interface AddedList {
   readonly kept: AppliedSet | undefined;
 }
 
-/** Stores a list, and resolves to the digest that identifies it. */
+/**
+ * Stores a list, and resolves to the digest that identifies it. `kept` holds done items that join
+ * the selection without running again.
+ */
 export const storeAddition = async (
   { directory, random }: { readonly directory: SharedDirectory; readonly random: Random },
   epoch: string,
@@ -49,6 +52,7 @@ export const storeAddition = async (
   });
   if (bytes.length > BOUND.maxBytes) throw tooMany;
   const digest = sealedDigest(bytes);
+  // Mark the features that the list needs, so that a release without them refuses the job.
   if (kept !== undefined) await directory.makeDirectory(capabilityMark('kept-items'));
   for (const mark of capabilityMarksForValues(items)) await directory.makeDirectory(mark);
   await directory.makeDirectory(layout.additions(epoch));
@@ -58,7 +62,7 @@ export const storeAddition = async (
 
 /**
  * Checks that each item yields a valid `add` operation, so that a malformed list cannot block the
- * ledger.
+ * ledger. Each operation is validated as part of a dummy transaction.
  */
 const fitsLedger = ({ epoch, nonce, items, digest }: Addition): boolean => {
   const head = {
@@ -101,6 +105,7 @@ export const readAddition = async (
   digest: string,
 ): Promise<NewItem[]> => (await readAddedList(ports, epoch, digest)).items;
 
+/** Identifies a run, for deciding which lists of added items belong to it. */
 export interface AdditionsRun {
   readonly epoch: string;
   readonly selection: number;
@@ -125,7 +130,10 @@ export const belongsTo = async (
   return (selections) => selections.some((each) => (optionsOf(each) ?? own) === own);
 };
 
-/** Yields the lists that belong to a run, considering only requests up to log position `until`. */
+/**
+ * Yields the lists that belong to a run, considering only requests up to log position `until`.
+ * `end` is the last known entry of the request log.
+ */
 export async function* readAdditionsOfRun(
   ports: ReadPorts,
   run: AdditionsRun,
@@ -143,6 +151,7 @@ export async function* readAdditionsOfRun(
     if (!belongs(selections)) continue;
     const { items, kept } = await readAddedList(ports, epoch, addition);
     const storedIn = Math.min(...selections);
+    // True for a selection that began after the list was stored and has different input options.
     const isForeign = (selection: number): boolean => selection > storedIn && !belongs([selection]);
     yield { items, kept: kept && { ...kept, isForeign } };
   }

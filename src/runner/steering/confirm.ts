@@ -31,10 +31,13 @@ import {
   type SteeredLedger,
 } from './target.ts';
 
+/** The remote procedure that asks root to apply a stored request. */
 export const REQUEST_PROCEDURE = 'flockstep.request';
 
 const POLL = { leastMs: 25, mostMs: 1_000 };
+/** How often root is woken again while a stop, pause or resume is unconfirmed. */
 const WAKE_MS = 1_000;
+/** The pause between attempts to have a `cancel`, `add` or retry applied. */
 const RETRY_MS = 250;
 
 /**
@@ -55,6 +58,7 @@ export interface ConfirmOptions {
   readonly signal: AbortSignal;
   /** The output directory of the job. Only requests that change items need it. */
   readonly results?: SteeredLedger['results'];
+  /** The shard logs that the command has already read, so that they need not be read again. */
   readonly stored?: StoredLogs | undefined;
 }
 
@@ -71,6 +75,9 @@ export interface Confirmation extends RequestEffect {
   readonly hasEnded?: boolean;
 }
 
+/**
+ * The outcomes for an item that could not be cancelled, because it had finished or left the job.
+ */
 const TOO_LATE: ReadonlySet<CancelOutcome> = new Set(['done', 'failed', 'withdrawn']);
 
 /**
@@ -100,6 +107,7 @@ class Confirmer {
   private readonly sinceMs: number;
   private view: View | null = null;
   private unconfirmed = 0;
+  /** True once a live master has answered a call or acted on the request. */
   private hasAnswer = false;
 
   constructor(ports: LedgerPorts & WatchPorts, record: StoredRequest, options: ConfirmOptions) {
@@ -151,7 +159,8 @@ class Confirmer {
 
   /**
    * Waits until the current members have acted on a stop, pause or resume. Masters that join later
-   * read the request when their view opens, so they are not awaited.
+   * read the request when their view opens, so they are not awaited. Returns null if the signal
+   * aborts while some members have not acted.
    */
   private async awaitObeyed(): Promise<Partial<Confirmation> | null> {
     const { directory, clock, random } = this.ports;
@@ -185,6 +194,10 @@ class Confirmer {
     return this.unconfirmed === 0 ? { hasEnded: this.watch.isOver(view) } : null;
   }
 
+  /**
+   * Has a `cancel`, `add` or retry applied: by root, or by this process if no master is left.
+   * Returns null if the signal aborts first.
+   */
   private async awaitApplied(): Promise<Partial<Confirmation> | null> {
     const { signal } = this.options;
     do {
@@ -262,7 +275,8 @@ class Confirmer {
 
   /**
    * Reads the effect of a request that another process applied. Only the effect of a cancel can be
-   * recovered from the ledger.
+   * recovered from the ledger. `positions` gives, for each shard, the transaction number up to
+   * which it must be read to see that effect.
    */
   private async readEffect(view: View, positions: readonly number[]): Promise<RequestEffect> {
     const { request, position } = this.record;

@@ -19,15 +19,20 @@ import { stoppedEarly } from '../../coordinator/members/events.ts';
 import { EMPTY_LOG, listedPosition, readAt, type LogEnd, type LogPorts } from './log.ts';
 import { stopFor, type Stop } from './rules/state.ts';
 
+/** How often a master that is waiting to become a member lists the log's directory. */
 const WAITING_LISTING_MS = 2_000;
 
 export class RequestFollower {
   /** The last entry that was read. */
   end: LogEnd = EMPTY_LOG;
   private readonly submission: string | undefined;
+  /** When `refresh` last listed the log's directory. */
   listedAtMs = Number.NEGATIVE_INFINITY;
+  /** The log's last position when this master started; null until `begin` is called. */
   private beganAt: number | null = null;
+  /** The position of the last entry that was found damaged, kept to avoid repeating the warning. */
   private damagedAt: number | null = null;
+  /** The log's last position when this master became a member; null while it is not one. */
   private memberSince: number | null = null;
   private readonly leaving = new AbortController();
   private readonly draining = new AbortController();
@@ -44,6 +49,7 @@ export class RequestFollower {
     this.submission = submission;
   }
 
+  /** How this master must stop, or null if no stop request applies to it. */
   get stop(): Stop | null {
     const { beganAt: position, memberSince, submission } = this;
     return position === null

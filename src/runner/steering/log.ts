@@ -39,6 +39,7 @@ export type LogPorts = Pick<ControlPorts, 'directory' | 'clock'>;
 
 export type WritingPorts = LogPorts & { readonly random: Random };
 
+/** The last entry that a reader knows of: its position, and the state after it. */
 export type LogEnd = Pick<StoredRequest, 'position' | 'state'>;
 
 export const EMPTY_LOG: LogEnd = { position: 0, state: NO_REQUESTS };
@@ -81,6 +82,10 @@ const readUnlessMoved = async (
   }
 };
 
+/**
+ * Reads the state at `position`. If a user has removed that entry, the state is taken from the
+ * closest earlier one.
+ */
 export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd> => {
   if (position === 0) return EMPTY_LOG;
   const record = await readUnlessMoved(ports, position);
@@ -95,6 +100,10 @@ export const readAt = async (ports: LogPorts, position: number): Promise<LogEnd>
 export const listedPosition = async (directory: SharedDirectory): Promise<number> =>
   highestNumber(await listWithRetry(directory, layout.requests), REQUEST_NAME);
 
+/**
+ * Returns `end` as it applies to the job `epoch`. Successive jobs in a directory share the log, so
+ * if `end` belongs to another job, its state is replaced by that of a new job.
+ */
 const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promise<LogEnd> => {
   if (end.state.epoch === epoch) return end;
   const paused = hasPauseMark(await listWithRetry(directory, layout.state(epoch)));
@@ -108,6 +117,10 @@ const inJob = async ({ directory }: LogPorts, end: LogEnd, epoch: string): Promi
 export const readLogEnd = async (ports: LogPorts, epoch: string): Promise<LogEnd> =>
   inJob(ports, await readAt(ports, await listedPosition(ports.directory)), epoch);
 
+/**
+ * Returns the position of the job's last item request (`cancel`, `add` or retry) up to `position`,
+ * or 0 if there is none.
+ */
 const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): Promise<number> => {
   const { state } = await readAt(ports, position);
   return state.epoch === epoch ? state.lastOnItems : 0;
@@ -115,7 +128,8 @@ const lastOnItemsAt = async (ports: LogPorts, position: number, epoch: string): 
 
 /**
  * Reads the job's item requests (`cancel`, `add` and retry) from just after position `after` up to
- * `end`, in log order.
+ * `end`, in log order. They form a backward chain: the state's `lastOnItems` is the position of the
+ * latest, and each record's `previousOnItems` is that of the one before it.
  */
 export const readItemRequests = async (
   ports: LogPorts,
@@ -161,7 +175,10 @@ const mayBeOwn = (directory: SharedDirectory, path: string, bytes: Uint8Array): 
     return found !== null && Buffer.compare(found, bytes) === 0;
   }) ?? true;
 
-/** Creates a record. Resolves to false if another record already has its number. */
+/**
+ * Creates a record. Resolves to false if another record already has its number. See `AppendOptions`
+ * for `isForUser`.
+ */
 const create = async (
   directory: SharedDirectory,
   path: string,
@@ -195,8 +212,8 @@ export interface AppendOptions {
    */
   readonly entry: (state: RequestState, position: number) => RequestEntry;
   /**
-   * If true, an error after which the record may exist is reported as E_OUTCOME_UNKNOWN. Other
-   * errors are unchanged.
+   * True if a user made the request and must be told whether it was stored. An error after which
+   * the record may exist is then reported as E_OUTCOME_UNKNOWN. Other errors are unchanged.
    */
   readonly isForUser?: boolean;
   /**
@@ -207,6 +224,7 @@ export interface AppendOptions {
   readonly applied?: number | undefined;
 }
 
+/** Appends an entry at the next free position, retrying whenever another writer takes it first. */
 export const appendRequest = async (
   ports: WritingPorts,
   { epoch, entry, isForUser = false, applied = 0 }: AppendOptions,

@@ -63,6 +63,7 @@ export class MemberWatch {
     return members.flatMap(({ incarnation }) => this.watched.get(incarnation) ?? []);
   }
 
+  /** Starts watching the members of `view`, unless it is the view that is already being watched. */
   private follow(view: View): void {
     if (view.view === this.view?.view) return;
     this.view = view;

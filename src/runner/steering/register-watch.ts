@@ -47,6 +47,7 @@ type Member = View['members'][number];
 export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock' | 'outages'> {
   /** Whether the member's process is known to be gone. */
   readonly isMissing?: (member: Member) => boolean;
+  /** Whether the member's process is on this host and suspended, as by SIGSTOP. */
   readonly isStopped?: (member: Member) => boolean;
   /** How far this host's clock is ahead of the one that sets file times; null if unknown. */
   readonly clockLeadMs?: () => number | null;
@@ -66,6 +67,7 @@ export interface LivenessPorts extends Pick<ControlPorts, 'directory' | 'clock' 
 export type Liveness = 'unknown' | 'alive' | 'silent' | 'lost' | 'ended';
 
 interface WatchOptions {
+  /** The interval between the master's heartbeats. */
   readonly beatMs: number;
   /**
    * The master's member TTL. Status displays omit it to save a read, and therefore never get
@@ -88,7 +90,9 @@ export class RegisterWatch {
   isStopped = true;
   private readonly ports: LivenessPorts;
   private readonly ttlMs: number | undefined;
+  /** True if the directory is on a local disk, so that this host's clock sets the file times. */
   private readonly isLocal: boolean;
+  /** How long the register must stay unchanged for the master to count as `silent`. */
   private readonly silentAfterMs: number;
   private readonly sinceMs: number;
   /** The age of the last write when the watch began; null if the file's time cannot be trusted. */
@@ -163,6 +167,10 @@ export class RegisterWatch {
     return isLost(watchedMs + earlierMs, ttlMs, () => this.isMissing);
   }
 
+  /**
+   * Returns the time since the register was last written, or null if it is unknown. On a network
+   * file system, the age is trusted only after it has been corrected for the clock offset.
+   */
   private readAgeMs(): number | null {
     const { directory, clockLeadMs } = this.ports;
     const hasOneClock = directory.hasOneClock?.() === true;
@@ -170,6 +178,7 @@ export class RegisterWatch {
     const reading = directory.examine(this.register.file.path, REGISTER_BYTES_MAX);
     const ageMs = reading.kind === 'bytes' ? (reading.ageMs ?? null) : null;
     if (ageMs === null) return null;
+    // The offset is not worth measuring for a master that has exited or has just written.
     if (hasMasterExited(this.register.frame) || Math.abs(ageMs) < RECENT_MS)
       return this.isLocal ? Math.max(0, ageMs) : null;
     const leadMs = clockLeadMs?.() ?? (this.isLocal ? 0 : null);

@@ -14,6 +14,7 @@ import { appendRequest, type Appended, type RequestEntry, type WritingPorts } fr
 import type { ReusedSet } from './rules/reused-set.ts';
 import type { RequestState } from './rules/state.ts';
 
+/** Appends a user's request. While `gc` is retiring the job, only a stop is accepted. */
 const store = (
   ports: WritingPorts,
   epoch: string | null,
@@ -32,8 +33,9 @@ const store = (
 };
 
 /**
- * `submission` is the digest of the active `flockstep submit` record, if any. The stop then also
- * applies to its batch jobs.
+ * Stores a request to stop the run. With `now`, the running commands are killed. `submission` is
+ * the digest of the active `flockstep submit` record, if any. The stop then also applies to its
+ * batch jobs.
  */
 export const storeStop = (
   ports: WritingPorts,
@@ -101,10 +103,14 @@ export interface AddOptions {
    * added to that selection too, because its input options may differ from the current ones.
    */
   readonly nextSelection?: number | undefined;
+  /** The position of the last request that the ledger has applied. */
   readonly applied?: number | undefined;
 }
 
-/** Stores an `add` request for a list that `storeAddition` has already written. */
+/**
+ * Stores an `add` request for a list that `storeAddition` has already written. `addition` is the
+ * list's digest.
+ */
 export const storeAddOfList = async (
   ports: WritingPorts,
   epoch: string,
@@ -124,6 +130,10 @@ export const storeAddOfList = async (
   );
 };
 
+/**
+ * Stores `items` as a list, and then an `add` request that refers to it. `options.kept` holds done
+ * items that join the selection without running again.
+ */
 export const storeAdd = async (
   ports: WritingPorts,
   epoch: string,

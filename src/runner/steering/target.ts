@@ -58,6 +58,7 @@ export const fenceShardsOf = (
  * transactions.
  */
 export class StoredLogs {
+  /** The cached logs. `name` identifies the job and view for which they were opened. */
   #known: { readonly name: string; readonly logs: readonly ShardLog[] } | null = null;
 
   async read(

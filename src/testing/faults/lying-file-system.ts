@@ -16,6 +16,19 @@ import { basename, join } from 'node:path';
 import { FlockstepError } from '../../base/errors/errors.ts';
 import { compile, hasCompiler, writeLines } from './sources.ts';
 
+/**
+ * How locks behave on one mount:
+ *
+ * - `honest`: locks exclude across all mounts.
+ * - `granted`: every attempt succeeds.
+ * - `local`: locks exclude only within this mount.
+ * - `denied`: no attempt succeeds.
+ * - `one`: like `honest`, but no attempt succeeds while this mount holds a lock.
+ * - `kept`: a released lock stays held.
+ * - `lost`: the locks held when this mode begins are freed. Later ones are honest.
+ * - `hang`: attempts block until the mode changes.
+ * - An errno: every attempt fails with it.
+ */
 type LockMode =
   | 'honest'
   | 'granted'
@@ -43,16 +56,33 @@ export interface LyingSettings {
    * once, so the proof for that lock type must fail.
    */
   readonly names?: 'local';
+  /** How long a file's content and size are cached, even under a lock. */
   readonly 'content-ms'?: number;
+  /** How long a file's size, link count and times are cached. */
   readonly 'attributes-ms'?: number;
+  /** How long a failed lookup is cached, even if the directory is listed meanwhile. */
   readonly 'absent-ms'?: number;
+  /** How long a directory listing is cached. */
   readonly 'listing-ms'?: number;
+  /**
+   * How long the file that a name refers to is cached. If another client replaces or removes the
+   * file meanwhile, opening the name fails with ENOENT.
+   */
   readonly 'replaced-ms'?: number;
+  /**
+   * As on NFS, opening a file refreshes its attributes, and opening or changing a directory
+   * refreshes the lookups in it.
+   */
   readonly 'close-to-open'?: 1;
+  /** Makes inode numbers exceed 2^63. */
   readonly 'large-inodes'?: 1;
+  /** Makes every file report a link count of 1. */
   readonly 'links-one'?: 1;
+  /** Truncates file times to seconds. */
   readonly 'whole-seconds'?: 1;
+  /** Makes every modification fail with this errno. */
   readonly changes?: 'EROFS' | 'ENOSPC' | 'EDQUOT' | 'EIO' | 'EACCES';
+  /** Blocks all operations until this setting is removed. */
   readonly frozen?: 1;
 }
 
@@ -95,12 +125,16 @@ export const lyingFileSystemMissing = (): string | false => {
   return false;
 };
 
-/** The mount table escapes special characters. Only spaces are handled here. */
+/**
+ * Whether `point` is in the mount table. The table escapes special characters in paths, of which
+ * only spaces are handled here.
+ */
 const isMounted = (point: string): boolean =>
   readFileSync('/proc/self/mounts', 'utf8')
     .split('\n')
     .some((line) => line.split(' ')[1] === point.replaceAll(' ', '\\040'));
 
+/** Polls until `condition` holds. Returns false if the daemon exits or the time runs out first. */
 const untilTrue = async (condition: () => boolean, daemon: ChildProcess): Promise<boolean> => {
   const deadlineMs = performance.now() + MOUNT_MS_MAX;
   while (!condition()) {

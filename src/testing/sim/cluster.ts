@@ -68,9 +68,11 @@ export interface MasterPlan {
   readonly workers?: number;
   readonly command?: SimulatedCommand;
   readonly inputs?: SimulatedInputs;
+  /** Overrides of the origin, drift or wall time of the master's clock. */
   readonly skew?: Partial<ClockSkew>;
   /** The error that the master's local file system checks report, or '' if they pass. */
   readonly probes?: string;
+  /** The key that authenticates remote calls, as with `--cluster-key`. */
   readonly clusterKey?: Uint8Array;
 }
 
@@ -84,6 +86,7 @@ export class SimulatedMaster {
   readonly files: HostFiles;
   private readonly context: ProcessContext;
   private readonly killNow: () => void;
+  /** Resolves the promise that `run` returned; null until `run` is called. */
   private ended: ((exit: MasterExit<never>) => void) | null = null;
 
   constructor(parts: {
@@ -381,6 +384,10 @@ export class SimulatedWorld {
     return { ...drawn, ...plan.skew };
   }
 
+  /**
+   * Tells the other processes on `client` that the register (a master's state file) at `path` was
+   * written.
+   */
   private notify(client: number, writer: SimulatedWakeup, path: string): void {
     for (const other of this.wakeups)
       if (other.client === client && other.wakeup !== writer) other.wakeup.notify(path);

@@ -37,7 +37,9 @@ export interface ProcessParts extends Pick<ProcessContext, SharedPart> {
  */
 export class ProcessContext {
   readonly name: string;
+  /** The index of the host on which the process runs. */
   readonly client: number;
+  /** The process as the scheduler knows it, through which its events are paused or dropped. */
   readonly owner: Owner;
   readonly scheduler: Scheduler;
   readonly files: SimulatedFiles;
@@ -58,6 +60,8 @@ export class ProcessContext {
 
   /**
    * Waits for the latency of one asynchronous operation. Never resolves once the process is dead.
+   * `label` describes the operation in the trace, and `operation` determines its load on the
+   * server.
    */
   async pass(label: string, operation?: FileOperation): Promise<void> {
     const latencyMs = this.random.between(this.faults.plan.latencyMs) + this.queuedMs(operation);
@@ -93,6 +97,7 @@ export class ProcessContext {
     return result;
   }
 
+  /** Builds the error that flockstep reports when a file system call fails with `errno`. */
   storeFailure(errno: string, operation: string, path: string): Error {
     return storeError(operation, path, systemError(errno, operation));
   }
@@ -103,6 +108,7 @@ export class ProcessContext {
     return this.faults.queuedMs(beganMs, operation);
   }
 
+  /** Kills this process if a rule of the fault plan applies here, and returns whether it did. */
   private diesAt(operation: FileOperation, when: 'before' | 'after', path: string): boolean {
     const { client, name: process } = this;
     if (!this.faults.kills({ operation, when, client, process, path })) return false;

@@ -96,6 +96,11 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     this.budgets = { itemBytesMax: options.budgets?.itemBytesMax ?? ITEM_BYTES_MAX_DEFAULT };
   }
 
+  /**
+   * Yields the inputs that this master must read: those that `only` accepts if it is given, and
+   * otherwise those assigned to `rank` among `size` masters. `persist` retries a step during a file
+   * system outage.
+   */
   async *scan(share: ScanShare): AsyncIterable<ScanEntry> {
     const { only, rank, size } = share;
     if (this.inputs.kind === 'none') return;
@@ -141,6 +146,9 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
 
   async open(item: OpenedItem): Promise<OpenedContent> {
     await this.context.pass(`open ${item.id.slice(0, 8)}`);
+    // The content is in one of three places. An `adopted` item is another item's output, so it is
+    // among the results. A file that was found by a scan is in the input directory. Anything else
+    // was copied to the coordination directory.
     const isInput = !item.adopted && item.name !== null && this.inputs.kind === 'directory';
     const [directory, path] = item.adopted
       ? ([this.output, outputLayout.file(item.id)] as const)
@@ -159,6 +167,7 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     return { path: directory.hostPath(path) };
   }
 
+  /** Stores content among the results under its digest, so that it can become an item. */
   async keep(
     content: { readonly path: string } | { readonly bytes: Uint8Array },
   ): Promise<{ id: string; bytes: number } | { refused: string }> {
@@ -172,6 +181,9 @@ export class SimulatedCorpus extends ResultStore implements CorpusPort {
     return { id, bytes: bytes.length };
   }
 
+  /**
+   * Returns '', which means that there is enough free space. Simulated disks have no size limit.
+   */
   async lacksRoom(): Promise<string> {
     return '';
   }

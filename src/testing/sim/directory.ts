@@ -32,7 +32,7 @@ import { tornRead } from './torn-read.ts';
 import { decodeLine } from '../../coordinator/members/rules/register.ts';
 import { baseName, parentOf } from '../../base/strings/paths.ts';
 
-/** The default size of Node's thread pool. */
+/** How many files `readTogether` reads concurrently: the default size of Node's thread pool. */
 const READS_AT_ONCE = 4;
 
 const NEWLINE = 0x0a;
@@ -44,7 +44,7 @@ const SPACE = 0x20;
  */
 const decodedLines = new WeakMap<ArrayBufferLike, Map<number, LineReading>>();
 
-/** The content of a register before its first write: two blank lines. */
+/** The content of a register before its first write: two blank lines of `capacity` bytes each. */
 const blankRegister = (capacity: number): Uint8Array => {
   const blank = new Uint8Array(2 * capacity).fill(SPACE);
   blank[capacity - 1] = NEWLINE;
@@ -69,8 +69,11 @@ const allocateUnzeroed = (length: number, written: number): Uint8Array => {
 export class SimulatedDirectory implements SharedDirectory {
   private readonly context: ProcessContext;
   private readonly root: string;
+  /** Called after each write to a register, to wake the other processes on this host. */
   private readonly registerWritten: (path: string) => void;
+  /** For each path that this process has appended to, a buffer with spare room (see `grow`). */
   private readonly appended = new Map<string, Uint8Array<ArrayBuffer>>();
+  /** Converts a path in this directory to a path from the root of the simulated file system. */
   private readonly full = memoize((path) => {
     const parts = splitPath(path);
     if (path.startsWith('/') || parts.some((part) => part === '.' || part === '..'))
@@ -170,6 +173,8 @@ export class SimulatedDirectory implements SharedDirectory {
           'a register line fills its slot and ends with a newline',
         );
         this.context.performNow('register-write', path, () => {
+          // The file ends with padding whose length depends on `sequence`, so that each write also
+          // changes its size.
           const next = allocateUnzeroed(
             2 * capacity + (sequence % REGISTER_TAIL_MODULUS),
             2 * capacity,
@@ -186,6 +191,9 @@ export class SimulatedDirectory implements SharedDirectory {
     };
   }
 
+  /**
+   * Creates a register's trail: a directory with one file for each of its latest writes (frames).
+   */
   createTrail(path: string): TrailWriter {
     const { client, files, faults } = this.context;
     const durable = faults.plan.registerSync;
@@ -215,6 +223,7 @@ export class SimulatedDirectory implements SharedDirectory {
     bytes: Uint8Array,
     options: { durable?: boolean; maxBytes?: number } = {},
   ): Promise<CreateOnceOutcome> {
+    // A deliberate bug, which tests enable to check that they detect an overwritten record.
     if (isFaultInjected('create-once-replaces'))
       return this.replace(path, bytes).then(() => ({ outcome: 'created' }));
     const { client, files } = this.context;
@@ -402,6 +411,7 @@ export class SimulatedDirectory implements SharedDirectory {
       // Written bytes are never modified, so all readers can share them without a copy.
       return torn ?? seen;
     }
+    // This client sees the name of a new file before its content, so return a random prefix.
     if (seen.length === 0 && index < node.content.count - 1) {
       const coming = node.content.latest.value;
       return Uint8Array.from(coming.subarray(0, random.below(coming.length)));

@@ -43,7 +43,11 @@ export interface ErrorRule extends Scope, Chance {
   readonly effect: 'before' | 'after';
 }
 
-/** How locks behave under a `LockRule`. Only 'honest' is correct. */
+/**
+ * How locks behave under a `LockRule`. Only 'honest' is correct. With 'never-after-release', a lock
+ * that has been released is never granted again. With 'client-local', locks exclude only the
+ * processes of the same client. With `{ errno }`, every attempt fails with that error.
+ */
 export type LockMode =
   | 'honest'
   | 'always-grant'
@@ -103,7 +107,9 @@ export interface FaultPlan {
   readonly synchronousMs: number;
   /** Number of requests per millisecond that the server handles, over all processes. */
   readonly serverPerMs: number;
+  /** How long each kind of change stays invisible to other clients. */
   readonly visibility: {
+    /** The creation of a file or directory. */
     readonly names: Delay;
     readonly removals: Delay;
     /** Registers and other files rewritten in place. */
@@ -182,9 +188,11 @@ export const NO_FAULTS: FaultPlan = {
 
 /** Upper bounds for the random plans of `drawFaultPlan`. */
 export interface FaultBounds {
+  /** The longest time for which a change stays invisible to a client. Default: 2000. */
   readonly visibilityMsMax?: number;
   /** The maximum number of torn reads, stale reads and lost replies, counted separately. */
   readonly budget?: number;
+  /** Whether a client may see a new file with only part of its content. Default: false. */
   readonly halfWritten?: boolean;
 }
 
@@ -255,6 +263,7 @@ export class Faults {
   private readonly trace: Trace;
   private readonly clock: { readonly now: number };
   private readonly counters = new Map<string, number>();
+  /** For each error rule, how often it has fired. For each kill rule, how often it has matched. */
   private readonly spent = new Map<object, number>();
   private readonly server = new ServerLoad();
 

@@ -28,6 +28,7 @@ export interface FileNode {
 export interface DirectoryNode {
   readonly kind: 'directory';
   readonly inode: number;
+  /** The history of each name. A null version means that the name did not exist at that time. */
   readonly entries: Map<string, VersionHistory<Node | null>>;
 }
 
@@ -39,11 +40,15 @@ type NegativeEntries = Map<number, Map<string, number>>;
 interface Change {
   /** The client that makes the change, or ADMINISTRATOR, whose changes all clients see at once. */
   readonly client: number;
+  /** Whether the change survives a crash of its client without a later sync. */
   readonly durable: boolean;
+  /** Which of the fault plan's visibility delays applies to the change. */
   readonly delay: 'names' | 'removals' | 'rewrites' | 'contents';
+  /** Used only to describe the change in the trace. */
   readonly path: string;
 }
 
+/** The pseudo-client through which a test changes files, without any visibility delay. */
 const ADMINISTRATOR = -1;
 const MEMOIZED_MAX = 4_096;
 const EMPTY = new Uint8Array(0);
@@ -87,6 +92,7 @@ export class SimulatedFiles {
   private readonly random: SeededRandom;
   private readonly clock: { readonly now: number };
   private readonly negatives: NegativeEntries[];
+  /** For each client, the contents and directory entries with changes that its crash could lose. */
   private readonly unsynced: Set<VersionHistory<unknown>>[];
   private nextInode = 1_000;
 
@@ -180,6 +186,10 @@ export class SimulatedFiles {
 
   // --- Changes by clients ---
 
+  /**
+   * Creates a file that has no name until `link` gives it one. `options.path` is only for the
+   * trace.
+   */
   newFile(
     client: number,
     bytes: Uint8Array,
@@ -256,6 +266,7 @@ export class SimulatedFiles {
     this.unsynced[client]?.delete(history as VersionHistory<unknown>);
   }
 
+  /** Makes the directory entry for `path` survive a crash of its writer. */
   syncName(client: number, path: string): void {
     const { parent, name } = parentOf(path);
     const directory = this.truth(parent);

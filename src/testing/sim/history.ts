@@ -24,7 +24,9 @@ export interface Version<T> {
 export const isSeenByAll = ({ lateUntilMs }: Version<unknown>, nowMs: number): boolean =>
   lateUntilMs === null || Math.max(...lateUntilMs.values()) <= nowMs;
 
+/** How many versions that no client needs any more are kept for simulating torn reads. */
 const SUPERSEDED_RETAINED = 2;
+/** The maximum number of versions that are kept only because a crash could revert to them. */
 const UNSYNCED_RETAINED = 64;
 
 export class VersionHistory<T> {
@@ -43,7 +45,10 @@ export class VersionHistory<T> {
     return this.versions[this.versions.length - 1] as Version<T>;
   }
 
-  /** The index of the newest version that the client can see, or -1. */
+  /**
+   * Returns the index of the newest version that the client can see, or -1. Unless the client wrote
+   * that version, it is marked as `observed`.
+   */
   viewIndex(client: number, nowMs: number): number {
     for (let index = this.versions.length - 1; index >= 0; index -= 1) {
       const version = this.versions[index] as Version<T>;

@@ -1,7 +1,8 @@
 /**
  * Simulates the files of the journal that records remote calls (the interface in
  * base/ports/journal.ts). The journal consists of append-only files called segments. Each process
- * that opens it starts a new generation, called a `life` in stored names.
+ * that opens it starts a new numbered period, called a life, and records it in `lives/`. A segment
+ * is created under a hidden temporary name, and later renamed to `<life>.<index>.ndjson`.
  *
  * Each step is a separate operation at which the process may be paused, be killed or get an error.
  * Unsynced writes may be lost when the client crashes. An append that fails with ENOSPC leaves half
@@ -28,6 +29,7 @@ class SimulatedSegment implements SegmentHandle {
   private readonly place: Place;
   private readonly node: FileNode;
   private leaf: string;
+  /** True once the segment has its final name. Until then, closing it removes the file. */
   private isNamed = false;
   /** Grows in place, so that an append does not copy the whole segment. */
   private backing: Uint8Array = new Uint8Array(1024);
@@ -136,8 +138,7 @@ export class SimulatedJournalFiles implements JournalFiles {
   }
 
   async removeLife(life: number): Promise<void> {
-    // Failures are ignored, because the leftover record of an old journal generation (`life`) is
-    // harmless.
+    // Failures are ignored, because the leftover record of an old life is harmless.
     await this.directory.remove(`${this.path}/lives/${life}.json`).catch(ignoreFailure);
   }
 
@@ -169,6 +170,7 @@ export class SimulatedJournalFiles implements JournalFiles {
     await this.directory.remove(`${this.path}/${life}.${index}.ndjson`);
   }
 
+  /** Saves damaged bytes from the journal under `damaged/`. */
   async setAside(life: number, bytes: Uint8Array): Promise<void> {
     await this.directory.makeDirectory(`${this.path}/damaged`);
     await this.directory.append(`${this.path}/damaged/${life}.ndjson`, bytes);

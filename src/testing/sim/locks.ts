@@ -30,6 +30,7 @@ import { lockCallFailed } from '../../base/records/lock-texts.ts';
 const READ_BYTES_MAX = 4096;
 
 interface Holder {
+  /** The open file description that owns the lock. It is compared only by identity. */
   readonly description: object;
   readonly client: number;
   readonly process: string;
@@ -44,6 +45,7 @@ interface Holder {
  */
 export class LockTable {
   private readonly holders = new Map<number, Holder[]>();
+  /** The inodes whose lock has ever been released, for the 'never-after-release' mode. */
   private readonly released = new Set<number>();
   private readonly clock: { readonly now: number };
   private readonly faults: Faults;
@@ -58,6 +60,7 @@ export class LockTable {
     return this.live(inode).map((holder) => holder.process);
   }
 
+  /** Tries to take the lock for `holder`, and returns whether it was granted. */
   attempt(inode: number, holder: Omit<Holder, 'untilMs'>, mode: LockMode): boolean {
     const holders = this.live(inode);
     const isHeld = holders.some((other) => other.description === holder.description);
@@ -170,6 +173,10 @@ export class SimulatedLocks implements LockPort {
     return this.openIn(directory, parts[parts.length - 1] as string, path, options);
   }
 
+  /**
+   * Opens a directory and keeps hold of it, so that lock files are still opened in the same
+   * directory if its path is later replaced.
+   */
   async anchor(path: string, kind: LockKind = 'flock'): Promise<DirectoryAnchor> {
     await this.context.pass(`anchor ${path}`);
     const node = this.context.files.lookup(this.context.client, joinSimulatedPath(this.root, path));
@@ -213,6 +220,10 @@ export class SimulatedLocks implements LockPort {
     return new SimulatedLockDescriptor(this.context, this.identityOf(node.inode), lock);
   }
 
+  /**
+   * Creates and locks a lock file, and writes `record` into it if it is empty. Otherwise, returns
+   * whether its content is the same as `record`.
+   */
   private async prepare(
     directory: DirectoryNode,
     name: string,

@@ -11,12 +11,19 @@ import type { WorkerPool } from '../../base/ports/workers.ts';
  * those of `openHost`.
  */
 export interface SimulatedPorts extends ControlPorts {
+  /** True if reading a file needs no request to a file server. */
   readonly readsQuickly: () => boolean;
+  /** Runs the master's local file system checks. Resolves to their error, or '' if they pass. */
   readonly probes: () => Promise<string>;
   readonly workers: (epoch: string, incarnation: string) => WorkerPool;
+  /** Opens the inputs and results of the job with this epoch. */
   readonly corpus: (epoch: string) => CorpusPort;
   /** Opens the journal of remote calls at `path`, relative to the shared directory. */
   readonly journalFiles: (path: string) => JournalFiles;
+  /**
+   * The key that authenticates remote calls, and the files that record received calls (`journal`)
+   * and calls sent to `peer` (`outbox`).
+   */
   readonly calls: {
     readonly clusterKey: Uint8Array | null;
     readonly journal: (epoch: string, endpoint: string) => JournalFiles;

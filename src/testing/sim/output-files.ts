@@ -59,6 +59,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     return this.#directory.hostPath(path);
   }
 
+  /** On a real host, this yields to the event loop. Every simulated step already does so. */
   turn(): Promise<void> {
     return Promise.resolve();
   }
@@ -281,6 +282,7 @@ export class SimulatedOutputFiles implements OutputFiles {
     return this.#context.files.unlink(this.#context.client, this.#full(path));
   }
 
+  /** Looks up a path on the server, bypassing this client's caches and visibility delays. */
   #truth(path: string): Node | null {
     return this.#context.files.truth(this.#full(path));
   }

@@ -91,6 +91,7 @@ export class SeededRandom implements Random {
     return values[this.below(values.length)] as T;
   }
 
+  /** Returns `count` random bytes in hexadecimal. */
   hex(count: number): string {
     let text = '';
     while (text.length < 2 * count) text += this.next().toString(16).padStart(8, '0');

@@ -46,6 +46,7 @@ export interface Timer {
 interface Event extends HeapEntry {
   readonly owner: MutableOwner;
   readonly label: string;
+  /** Null once the event has run or been cancelled. */
   action: (() => void) | null;
 }
 

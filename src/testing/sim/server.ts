@@ -18,12 +18,17 @@ const REQUESTS: Partial<Record<FileOperation, number>> = {
  * Request counts older than this are discarded. No simulated process lags this far behind another.
  */
 const RETENTION_MS = 60_000;
+/** Old request counts are discarded only once there are more entries than this. */
 const SWEEP_SIZE = 100_000;
 
 export class ServerLoad {
+  /** The number of requests that the server handles in each millisecond of virtual time. */
   private readonly answered = new Map<number, number>();
 
-  /** The queueing delay of an operation that arrives at `atMs`. Lock requests omit `operation`. */
+  /**
+   * Queues an operation that arrives at `atMs`, and returns how long it waits. `perMs` is the
+   * number of requests that the server handles per millisecond. Lock requests omit `operation`.
+   */
   waitMs(atMs: number, perMs: number, operation?: FileOperation): number {
     if (perMs === Number.POSITIVE_INFINITY) return 0;
     let moment = Math.floor(atMs);
@@ -37,7 +42,13 @@ export class ServerLoad {
   }
 }
 
-/** A step of the simulated file system at which an `ErrorRule` or a `KillRule` can apply. */
+/**
+ * A step of the simulated file system at which an `ErrorRule` or a `KillRule` can apply.
+ *
+ * A register is a master's state file, and 'trail-write' stores one write to it as a separate file.
+ * 'sync' makes a file's content durable, and 'sync-name' its directory entry. 'verify' reads a file
+ * back after an exclusive creation, to learn which process created it.
+ */
 export type FileOperation =
   | 'read'
   | 'list'

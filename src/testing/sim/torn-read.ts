@@ -50,5 +50,9 @@ export const tornRead = (parts: {
   return bytes;
 };
 
+/**
+ * Returns which line (0 or 1) differs between two consecutive versions of a register. `capacity` is
+ * the length of a line.
+ */
 const changedSlot = (left: Uint8Array, right: Uint8Array, capacity: number): 0 | 1 =>
   Buffer.compare(left.subarray(0, capacity), right.subarray(0, capacity)) === 0 ? 1 : 0;

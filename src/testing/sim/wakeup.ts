@@ -10,6 +10,7 @@ import { layout } from '../../base/records/layout.ts';
 import type { SimulatedClock } from './clock.ts';
 import type { ProcessContext } from './context.ts';
 
+/** The duration of a wait that would otherwise end immediately. */
 const SPIN_MS = 0.05;
 const BACKOFF_MS_MAX = 20;
 
@@ -30,7 +31,11 @@ export class SimulatedWakeup implements Wakeup {
   private closed = false;
   /** The number of notifications for each register passed to `follow`, by path. */
   private counts = new Map<string, number>();
+  /** Whether a write to a register that was not passed to `follow` also ends a wait. */
   private followsOthers = true;
+  /**
+   * The number of wake-ups caused neither by a followed register nor by a remote call's message.
+   */
   private others = 0;
 
   constructor(context: ProcessContext, clock: SimulatedClock) {
@@ -69,7 +74,8 @@ export class SimulatedWakeup implements Wakeup {
 
   /**
    * Wakes this process. Unlike `notify`, this is never lost, because it comes from within the
-   * process.
+   * process. `cause` is 'mail' for a remote call's message or a write to a followed register,
+   * neither of which counts towards `otherWakeups`.
    */
   nudge(cause?: 'mail'): void {
     if (cause !== 'mail') this.others += 1;

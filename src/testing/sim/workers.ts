@@ -59,6 +59,10 @@ export interface HostFiles {
 interface Worker {
   /** Workers are numbered from 1. */
   readonly index: number;
+  /**
+   * `down` means that the worker has yet to report that it is ready, at startup or after a result.
+   * `stopped` means that it has acknowledged the shutdown request.
+   */
   state: 'down' | 'ready' | 'busy' | 'stopped';
   assignment: Assignment | null;
   startedMs: number;
@@ -91,6 +95,7 @@ export class SimulatedWorkers implements WorkerPool {
   private readonly host: HostFiles;
   private readonly workers: Worker[];
   private events: WorkerEvents | null = null;
+  /** True once the worker host has crashed or shut down. */
   private dead = false;
 
   constructor(

@@ -16,6 +16,7 @@ export type ReusedSet = NonNullable<Addition['kept']>;
 /** The maximum number of keys in one set, which keeps a stored list far below its size limit. */
 export const REUSED_KEYS_MAX = 1_000_000;
 
+/** Counts the keys that a set stores explicitly, whether as members or as exceptions. */
 export const countListedKeys = ({ keys, since }: ReusedSet): number =>
   keys.length + (since?.except.length ?? 0);
 
@@ -43,6 +44,8 @@ export const encodeReusedSet = (
       else if (!named.has(item)) append(others, selection, item);
   const within = (lists: Map<number, string[]>, isIn: (each: number) => boolean): string[][] =>
     [...lists].filter(([selection]) => isIn(selection)).map(([, list]) => list);
+  // The keys to list if `since` begins at selection `first`: the wanted items that it misses, and
+  // the unwanted items that it covers.
   const partsFrom = (first: number): string[][][] => [
     within(wanted, (each) => each < first),
     within(others, (each) => each >= first),

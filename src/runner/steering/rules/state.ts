@@ -8,6 +8,11 @@ export type SteeringRequestOf<K extends SteeringRequest['kind']> = Extract<
 >;
 export type RequestState = StoredRequest['state'];
 
+/**
+ * The state of an empty log. schemas/stored-request.json describes each field. `lastOnItems`,
+ * `lastStop` and `lastStopNow` are the positions of the last item request, stop and `stop --now`,
+ * or 0 if there was none.
+ */
 export const NO_REQUESTS: RequestState = {
   epoch: '',
   creator: '',
@@ -42,6 +47,11 @@ export const stateOfNewJob = (
   ...(removal === undefined ? {} : { removal }),
 });
 
+/**
+ * Returns the state after `request` is stored at `position`. Besides the users' requests, the log
+ * has `retire` entries, with which `gc` begins to retire the job, and `open` entries, which
+ * flockstep appends for its own events, such as a new view.
+ */
 export const nextRequestState = (
   state: RequestState,
   request: SteeringRequest,
@@ -79,6 +89,8 @@ export const stateOfView = (
   { retired: _, ...state }: RequestState,
   opened: OpenedView,
 ): RequestState | null => {
+  // `creator` is the ID of the master that created the job. If it differs, the state is that of a
+  // retired job with the same epoch, so start afresh.
   if (state.creator !== '' && state.creator !== opened.creator)
     return { ...stateOfNewJob(state, { epoch: state.epoch, paused: false }), ...opened };
   return state.view > opened.view ? null : { ...state, ...opened };
