@@ -4,6 +4,10 @@
  */
 import { Child } from '../../host/process/child.ts';
 
+/**
+ * `failure` is the uncaught exception, or a description of an unexpected exit status. It is null if
+ * the program succeeded or was stopped by a signal.
+ */
 type Listener = (failure: string | Error | null, status: number) => void;
 
 /** The statuses with which a program exits after HUP, INT and TERM. */

@@ -17,6 +17,7 @@ import { newItemOf } from '../../runner/scheduler/input-import.ts';
 import type { Settings } from '../options/settings.ts';
 import { listInCopy, type ListedCopy } from './listed-copy.ts';
 
+/** An item that a name given to `--only` could match. */
 interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
   readonly origin?: string;
   /**
@@ -24,9 +25,14 @@ interface Candidate extends Searchable, Pick<InputFacts, 'byName'> {
    * incomplete. It may be selected again once that step has produced its result.
    */
   readonly isAwaited?: true;
+  /** The input was rejected, so it has no item and can be matched only by its name. */
   readonly isRefused?: true;
 }
 
+/**
+ * Returns the candidates with their item keys. `copy` is a scratch copy of the job's ledger into
+ * which this run's inputs have been listed, so it holds both old and new items.
+ */
 const findCandidates = async (copy: ListedCopy): Promise<[string, Candidate][]> => {
   const { stored, selector, inputs, isComplete } = copy;
   const candidates = new Map<string, Candidate>();

@@ -55,6 +55,9 @@ export const openCheckedValues = async (
   ): void => {
     const others = hasResults ? 'results' : hasFiles ? 'files' : 'values';
     const notice = noticeOfUnnamed(options, { others, columns, added });
+    // The notice is about a `:::` column that has no placeholder in the command. It is a warning
+    // unless the command receives the values anyway (`isPassed`), for example through `{}`. It is
+    // then only a remark, made when the columns differ from those of the previous run.
     if (notice === null) return;
     if (!notice.isPassed) log.warn(DESPITE_QUIET, notice.text);
     else if (areNew) common.remark(notice.text);

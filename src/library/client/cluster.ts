@@ -142,7 +142,9 @@ export class Cluster<P = any> {
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly options: MemberOptions;
+  /** The calls of `claim` that are waiting for an item, oldest first. */
   private readonly claimants: Deferred<Item | null>[] = [];
+  /** The items that this member holds, keyed by item ID and lease token. */
   private readonly items = new Map<string, Item>();
   private readonly listeners = new Set<(event: ClusterEvent) => void>();
   /**
@@ -157,7 +159,7 @@ export class Cluster<P = any> {
    */
   private failure: FlockstepError | null = null;
   private isFailureReported = false;
-  /** False until the job is open. A failure before that is reported by `join`. */
+  /** False until the agent has opened the job. A failure before that is reported by `join`. */
   private isOpen = false;
   private readonly opened = deferred();
   private readonly ending = deferred<ClusterEnd>();
@@ -696,6 +698,7 @@ export class Cluster<P = any> {
     const claimant = this.claimants.shift();
     if (claimant !== undefined) return claimant.resolve(item);
     this.spareClaims -= 1;
+    // The caller that claimed this item has aborted, and no other is waiting.
     void item.release().catch(ignoreRequestFailure);
   }
 
@@ -756,9 +759,10 @@ export class Cluster<P = any> {
   }
 
   /**
-   * Called when the program exits or disposes of the member. If `failure` is given, fails each item
-   * that the member holds with that reason. Otherwise, sends `leave`, and the agent releases any
-   * unfinished items.
+   * Gives up the items that the member holds, when the program exits or disposes of the member. If
+   * `failure` is given, fails each item with that reason. Otherwise, sends `leave`, and the agent
+   * releases any unfinished items. `exitStatus` is the exit status of the program, if it is
+   * exiting.
    */
   private abandon(failure: string | Error | null, exitStatus?: number): void {
     if (failure === null)

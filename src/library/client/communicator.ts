@@ -71,7 +71,9 @@ export class Communicator {
   /** The ids of the members, by rank. */
   readonly members: readonly string[];
   private readonly client: GroupClient;
+  /** The view whose member list defines the ranks. */
   private readonly view: number;
+  /** The number of the latest recovery (`Cluster.recover`) when this communicator was created. */
   private readonly recovery: number;
 
   /** @internal Use `Cluster.communicator`. */

@@ -38,6 +38,7 @@ import {
 import { ignoreRequestFailure, type WaitOptions } from '../../coordinator/wire/wait.ts';
 
 export interface Collective {
+  /** The operation, such as `barrier` or `allreduce`. */
   readonly kind: string;
   readonly root?: number;
   /** The digest of an allreduce's reducer. */
@@ -45,12 +46,13 @@ export interface Collective {
   readonly value?: unknown;
   /**
    * Use this instead of `value` if computing the contribution may throw. An exception fails the
-   * collective.
+   * collective. The root of a `scatter` returns `shares`, which holds one value for each member.
    */
   readonly contribution?: () =>
     { readonly value: unknown } | { readonly shares: readonly unknown[] };
 }
 
+/** The fields that carry one value in a request to the agent. */
 type Share = NonNullable<AgentRequestOf<'read'>['result']>;
 
 export const toPayloadFields = ({ json, packed }: LineValue): Share =>
@@ -116,6 +118,10 @@ export class GroupClient {
     this.membership = membership;
   }
 
+  /**
+   * Leaves the group after all queued requests have been sent. `finished` tells the other members
+   * that this program has done its part, so they must not wait for its messages.
+   */
   leave({ finished }: { readonly finished: boolean }): void {
     void this.sendInOrder({ send: () => this.lines.send({ type: 'leave', finished }) });
   }
@@ -133,6 +139,10 @@ export class GroupClient {
     const collective = { kind: 'allreduce', value, reducer: reducerDigest(reducer) };
     const answer = await this.round(collective, options);
     const { receipt, reduction } = answer;
+    // Normally, each member reduces the values itself. If `reduction` is `wanted`, the others are
+    // waiting for this member to do so for all, and to return the result in its `read` request.
+    // That is valid only if the reducer uses none of this program's variables, so it runs in
+    // isolation. If that fails, no result is shared and each member reduces the values after all.
     if (reduction !== 'wanted' || receipt === undefined)
       return reduce((await this.read(answer.values, receipt)) as T[], reducer);
     const read: AgentRequestOf<'read'> = { type: 'read', receipt, ok: false };
@@ -146,6 +156,7 @@ export class GroupClient {
         if (shared !== null) read.result = toPayloadFields(shared);
         return reduced.result;
       }
+      // Read the values again, because the failed reducer may have modified them.
       values = await readAll();
       read.ok = true;
     } finally {
@@ -154,6 +165,10 @@ export class GroupClient {
     return reduce(values, reducer);
   }
 
+  /**
+   * Sends this member's contribution to a collective, and resolves to the agent's answer. The
+   * values in the answer are not decoded yet.
+   */
   private async round(collective: Collective, options: WaitOptions): Promise<RoundResult> {
     const { value, contribution = () => ({ value }), ...fields } = collective;
     const { kind, root } = fields;
@@ -217,6 +232,7 @@ export class GroupClient {
     this.recovery = recovery;
   }
 
+  /** Reports the outcome of the previous `iterate` instruction, and resolves to the next one. */
   async iterate(
     report: Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>,
   ): Promise<AgentMessageOf<'iterated'>['instruction']> {
@@ -336,6 +352,11 @@ export class GroupClient {
     }
   }
 
+  /**
+   * Decodes the values, reading their files if they have any. If the agent sent them with a
+   * `receipt` number, it expects a `read` request with that number, which says whether reading
+   * succeeded.
+   */
   private async read(values: readonly LineValue[], receipt?: number): Promise<unknown[]> {
     const read: unknown[] = [];
     try {

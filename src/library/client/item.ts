@@ -47,6 +47,7 @@ export class Item {
   private readonly lines: Lines;
   private readonly files: ItemFiles;
   private readonly revoked = new AbortController();
+  /** The outcome of `complete`, `fail` or `release`. Null until one of them has been called. */
   private outcome: Deferred<Settlement> | null = null;
 
   /** @internal Items come from `Cluster.claim`. */

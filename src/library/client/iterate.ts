@@ -61,8 +61,20 @@ export interface IterationError extends Error {
 /** Computes the next state. Only rank 0's return value is used. */
 export type Step<State> = (state: State, place: RoundPlace) => State | Promise<State>;
 
+/**
+ * What the agent tells this member to do next. Its `action` is one of:
+ * - `until`: load a state, and test whether it is final.
+ * - `step`: run the step on that state.
+ * - `send`: hand over the state that this process was asked to keep in memory.
+ * - `return`: resolve to the state, which is final.
+ * - `throw`: reject, because `step` or `until` failed on some member.
+ */
 type Instruction = AgentMessageOf<'iterated'>['instruction'];
 type InstructionOf<Action> = Extract<Instruction, { action: Action }>;
+/**
+ * What this member tells the agent: first the identity of the computation, and then the outcome of
+ * each instruction.
+ */
 type Report = Omit<AgentRequestOf<'iterate'>, 'type' | 'id'>;
 type Thrown = NonNullable<Report['error']>;
 
@@ -87,6 +99,7 @@ const checkArguments = (step: unknown, options?: Partial<IterateOptions<never>>)
     if (!OPTIONS.has(name)) warnOfIgnored(`iterate ignores the option \`${name}\``);
 };
 
+/** Serializes a value. `name` identifies it in the error if that is impossible. */
 const packAs = (name: string, value: unknown): Uint8Array[] => {
   try {
     return pack(value);
@@ -123,6 +136,10 @@ const errorOf = ({ rank, host, error }: InstructionOf<'throw'>, cause: unknown):
 const FIRST_PARTS_MAX = 64;
 const FIELD_NAME = /^[ -~]{0,54}$/;
 
+/**
+ * Hashes each field of the initial state, so that the agent can say which ones differ from the
+ * stored computation. Returns nothing unless the state is a plain object within the limits.
+ */
 const describeFirst = (first: unknown): Pick<Report, 'firstParts'> => {
   if (typeof first !== 'object' || first === null || !isPlain(first)) return {};
   const fields = Object.entries(first).filter(([key]) => FIELD_NAME.test(key));

@@ -133,6 +133,7 @@ export class Lines {
     return () => void this.onRefused.delete(line);
   }
 
+  /** Sends `hello`, which tells the agent this client's protocol version and capabilities. */
   greet(): void {
     this.send({
       type: 'hello',
@@ -155,7 +156,7 @@ export class Lines {
 
   /**
    * Like `ask`, but throws E_USAGE synchronously if the request is invalid, in which case nothing
-   * is sent.
+   * is sent. `site` supplies the stack trace for the error if the request fails later.
    */
   startRequest(
     question: AgentQuestion,

@@ -26,6 +26,7 @@ interface Block {
   readonly id: number;
   readonly name: string;
   readonly site: CallSite;
+  /** Aborted when the lock is lost. */
   readonly lost: AbortController;
   isRunning: boolean;
 }
@@ -84,6 +85,8 @@ export class LockClient {
     // Ignore blocks that have finished, because an async task can outlive the block that started
     // it.
     const enclosing = (enclosingBlocks.getStore() ?? []).filter(({ isRunning }) => isRunning);
+    // Tell the agent which locks this task already holds, so that it can refuse a request for one
+    // of them instead of deadlocking.
     const inside = enclosing.filter((outer) => this.running.has(outer)).map(({ id }) => id);
     const answer = this.lines.startRequest({ type: 'lock', name, inside }, options, site);
     const { id, token } = (await orAbort(answer, options)) as AgentMessageOf<'locked'>;

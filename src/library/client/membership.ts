@@ -37,6 +37,7 @@ export class ObservedMembership {
     return this.current;
   }
 
+  /** Overrides fields of the current membership, until the agent reports the next view. */
   assign(fields: Partial<Ranks>): void {
     this.current = { ...this.current, ...fields };
   }

@@ -171,11 +171,17 @@ export const checkProcedureName = (name: string): void => {
 };
 
 type Request = AgentMessageOf<'request'>;
+/**
+ * The reply of a procedure, with what the agent must store: the new `state` of a `journal`
+ * procedure, or the `effect` that a `marked` procedure has prepared.
+ */
 type Ran = Pick<Decision, 'outcome'> & Partial<Record<'state' | 'effect', unknown>>;
 
 /** Throws E_USAGE unless the value is plain JSON, which is all that the call journal can store. */
 const requirePlainJson = (what: string, value: unknown): unknown => {
   const { json, marks } = partsOf(value);
+  // `marks` lists the parts of the value that need special encoding. It is unrelated to the mark of
+  // a call.
   const unsupported = marks.find(({ bytes, number }) => (bytes ?? number) !== undefined);
   if (unsupported !== undefined)
     refuseUsage(
@@ -195,6 +201,8 @@ const run = async (procedure: Procedures[string], request: Request, args: object
   }
   if (procedure.effect !== 'marked')
     return { outcome: { ok: true, result: await procedure.run(args, from, caller) } };
+  // The agent invokes a `marked` procedure twice: first to prepare the effect, and then, once the
+  // effect is stored, to apply it.
   if (step === 'apply') {
     if (!(await procedure.isApplied(request.effect, mark)))
       await procedure.apply(request.effect, mark);

@@ -89,7 +89,7 @@ export const commandNamed = (words: readonly string[]): string | undefined => {
   return COMMANDS.find(({ name }) => name === word)?.name;
 };
 
-/** Throws E_USAGE if the command line does not parse. */
+/** Splits `words`, the arguments after `flockstep`. Throws E_USAGE if they do not parse. */
 export const splitCommandLine = (words: readonly string[], warn?: (text: string) => void): Line => {
   let result: Line | null = null;
   if (words[0] === 'help') words = ['--help', ...words.slice(1)];

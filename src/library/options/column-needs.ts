@@ -67,12 +67,20 @@ const NEEDS = {
   'gpus-per-item': 'gpus',
 } as const;
 
+/**
+ * The field of `Needs` that holds a list of increasing limits, such as `1h,4h`. An item that
+ * exceeds one limit is retried with the next.
+ */
 const STEPS = { timeout: 'timeoutSteps', 'memory-per-item': 'memorySteps' } as const;
 
 export type NeedFlag = keyof typeof NEEDS;
 
 const CELL_CHARACTERS_SHOWN = 80;
 
+/**
+ * Returns a function that reads an item's needs from its column values (`cells`). If a column is
+ * missing or invalid, that function returns an error message in `refusal` instead.
+ */
 const needsReader =
   (columns: readonly { flag: NeedFlag; column: string }[]): ItemNeeds['of'] =>
   (cells) => {
@@ -100,6 +108,7 @@ const needsReader =
     return needs;
   };
 
+/** Returns a function that gives a warning if an item's memory value appears to lack its unit. */
 const noticeReader =
   (columns: readonly NeedColumn[]): NonNullable<ItemNeeds['noticeOf']> =>
   (cells) => {

@@ -50,6 +50,7 @@ interface FlagOptions {
   readonly hidden?: true;
   /** The flag may be repeated; its value is then a list. */
   readonly many?: true;
+  /** The letter of the short form, such as `j` for `-j`. */
   readonly short?: string;
   /** An alternative long name, accepted only on the command line. */
   readonly alias?: string;
@@ -99,6 +100,7 @@ const RENEWALS_MAX = 100_000;
 export const WORKERS_MAX = 1024;
 export const LEAVE_IDLE_SECONDS_DEFAULT = 30;
 
+// These constants let the tables below use shorthand, as in `{ notForAgent }`.
 const anyBytes = true;
 const notForAgent = true;
 const notForwarded = true;
@@ -750,6 +752,7 @@ export const FLAGS = {
 
 export type FlagName = keyof typeof FLAGS;
 
+/** The type of one parsed value of the flag `F`. */
 type Single<F> = F extends FlagSpec<infer T> ? T : never;
 type Parsed<F> = F extends { many: true } ? Single<F> | readonly Single<F>[] : Single<F>;
 /** The result of parsing. Switches are always present; other flags only if given or defaulted. */

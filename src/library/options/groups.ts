@@ -32,6 +32,10 @@ export const leavesGroupsToCommand = (parsed: Parsed): boolean => {
   );
 };
 
+/**
+ * Splits the operands at the first `:::`. `combinations` holds that marker and everything after it.
+ * It is empty if there is no marker, or if the marker belongs to the user's command.
+ */
 export const splitOperands = (
   parsed: Parsed,
 ): { command: readonly string[]; combinations: readonly string[] } => {

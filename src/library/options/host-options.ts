@@ -72,6 +72,7 @@ export interface HostOptions {
     readonly setup?: string;
     /** The number of CPUs per command, used for variables such as OMP_NUM_THREADS and for `pin`. */
     readonly cpus?: number;
+    /** Binds each command to its own CPUs, as `--pin` does. */
     readonly pin?: PinOptions;
     /** The minimum time between two starts of the job's commands on this host. */
     readonly delayMs?: number;

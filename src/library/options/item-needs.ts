@@ -11,9 +11,11 @@ import { NEED_VALUES, needsOfColumns, type NeedFlag } from './column-needs.ts';
 import { textsOf } from './job-spec.ts';
 
 export interface HostCapacity {
+  /** The number of CPUs per master. */
   readonly processors: number;
   /** The available memory, in bytes. */
   readonly memory: number;
+  /** The number of GPUs. */
   readonly devices: number;
   /**
    * The number of masters that share `memory` and `devices`. The CPU count is already per master.
@@ -43,8 +45,9 @@ export const noticeOfMemoryFlag = ({ flags }: Parsed): string | null =>
  * Builds the per-item resource settings. Returns null if no flag names a column. Throws E_USAGE if
  * a flag names a column but the items are files, which have no columns.
  *
- * The host's resources are divided evenly among its masters. `siblings` is the number of masters
- * started by the same `run`.
+ * The host's resources are divided evenly among its masters. A master started by `run --masters N`
+ * sees the whole host as its own, so its share is further divided by `siblings`, which is N for
+ * such a master and 1 otherwise. `allProcessors` is the undivided number of CPUs.
  */
 export const itemNeedsOf = (
   values: FlagValues,

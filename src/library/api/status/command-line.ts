@@ -60,7 +60,11 @@ const textOf = ({ command, flags, typed, operands }: Parsed): string => {
   return shellLine(['flockstep', command.name, ...options, '--', ...operands]);
 };
 
-/** Call this after the command line has been validated against the job. */
+/**
+ * Stores the command line `typed` in `folder`, a path in the coordination directory. `epoch` is
+ * null if the job has not started. Call this after the command line has been validated against the
+ * job.
+ */
 export const storeCommandLine = (
   typed: Parsed,
   { dir, master }: Settings,
@@ -73,6 +77,8 @@ export const storeCommandLine = (
   try {
     const directory = openForReading(dir);
     const submission = lastSubmissionNumber(directory);
+    // A run without input options continues with the previous selection. Remember the command line
+    // that specified those inputs, because this one does not show them.
     const before =
       master.continuesSelection === true
         ? (readStoredLine(directory, epoch, submission)?.line ?? null)
@@ -83,6 +89,8 @@ export const storeCommandLine = (
       job: directory.root,
       ...(before && { inputsFrom: before.inputsFrom ?? before.text }),
     };
+    // If the line is enough to run the job again, also store it in a form that can be repeated.
+    // That form omits --rerun, which would run finished items again.
     const isRepeatable =
       ['run', 'submit'].includes(parsed.command.name) &&
       master.continuesSelection !== true &&

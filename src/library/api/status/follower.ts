@@ -27,6 +27,7 @@ const IDLE_POLL_MS = 2_000;
 /** The interval between queries to the batch system doubles from the minimum up to the maximum. */
 const QUERY_INTERVAL_MS_MIN = 2_000;
 const QUERY_INTERVAL_MS_MAX = 60_000;
+/** How often to read the status of a pipeline step's upstream steps. */
 const STEPS_POLL_MS = 5_000;
 
 export class StatusFollower {
@@ -49,8 +50,8 @@ export class StatusFollower {
   private nextQueryAtMs = 0;
   private queryIntervalMs = QUERY_INTERVAL_MS_MIN;
   /**
-   * The submission number and running state at the last query to the batch system. A change resets
-   * the backoff.
+   * Encodes the submission number, and whether the job was running, at the last query to the batch
+   * system. If either changes, the backoff is reset.
    */
   private situation = '';
 

@@ -30,6 +30,10 @@ const CAUSE_CHARACTERS_MAX = 4096;
 const problemsIn = async (plan: JobPlan): Promise<PlanMessage[]> =>
   (await messagesOfPlan(plan)).filter(({ kind }) => kind !== 'doubt');
 
+/**
+ * Returns a `why` entry that names the current items that `--touch` marked as done because their
+ * output already existed, or no entry if there are none.
+ */
 const readAdopted = async (job: JobReader): Promise<Why['causes']> => {
   if (!job.hasLedger() || !job.directory.existsNow(capabilityMark('declared-paths'))) return [];
   const names = new Map<string, string>();

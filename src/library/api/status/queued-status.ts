@@ -55,6 +55,11 @@ export const readQueuedFacts = async (directory: RealDirectory): Promise<QueuedF
   };
 };
 
+/**
+ * Replaces the item counts in the `why` record with those of the queued job. If the job cannot
+ * start, also reports that as the first cause, in place of the general ones that say only that no
+ * master or allocation is left.
+ */
 export const whyWithQueued = (given: Why, facts: QueuedFacts | null): Why => {
   if (facts === null) return given;
   const { counts, missing, failure } = facts;

@@ -116,6 +116,7 @@ const hasOnly = (submission: StoredSubmission): boolean => {
   return words.slice(0, words.indexOf('--')).some((word) => word.startsWith('--only='));
 };
 
+/** The name of an upstream step whose batch jobs cannot start, if there is one. */
 const stuckStepOf = ({ from }: Status): string | undefined =>
   from?.steps.find(({ state }) => state === 'stuck')?.name;
 
@@ -137,6 +138,8 @@ const outcomeOfSubmission = async (
   status: Status,
 ): Promise<WaitOutcome | null> => {
   const view = status.view ?? 0;
+  // The submission records the view number at the time of `submit`. Only a higher number shows that
+  // masters have run since, and that `done` does not describe an earlier run.
   const isDone = status.state === 'done' && view > submission.record.view;
   const end = await submission.readEnd();
   if (end !== null) {
@@ -168,6 +171,7 @@ const outcomeOfSubmission = async (
   const stuck = stuckStepOf(status);
   if (stuck !== undefined)
     return failure('E_BATCH', `the batch jobs of the earlier step ${stuck} cannot start`);
+  // `lastEnd` describes why no batch job is left. It is absent while any is queued or running.
   const { lastEnd } = allocations;
   // All items are done, but the submission has no end record. The root master may be about to write
   // one, or may have died first, so the outcome needs confirmation.
@@ -175,6 +179,8 @@ const outcomeOfSubmission = async (
     return { ...outcomeOfJob(status), isFinal: false };
   if (lastEnd === undefined || submission.tickets.isSubmitting) return null;
   const last = await submission.lastEndOfStart();
+  // This step's batch jobs are to be submitted by an upstream step, so keep waiting while one is
+  // active.
   if (allocations.isDeferred === true) {
     if (status.from?.steps.some(({ state }) => isJobActive({ kind: state })) === true) return null;
     return {
@@ -187,13 +193,16 @@ const outcomeOfSubmission = async (
   }
   const code = last?.code ?? (view > submission.record.view ? 'E_INTERRUPTED' : 'E_BATCH');
   const outcome = failure(code, `no allocation is left: ${lastEnd}`);
+  // An open ticket is the record of a batch job that is not yet known to have ended. The batch
+  // system may have omitted it from one listing, so allow time for it to reappear.
   const isUnexplained = (await submission.tickets.read()).open.length > 0;
   return isUnexplained ? { ...outcome, confirmMs: MISSING_MS } : outcome;
 };
 
 /**
  * Determines the job's outcome, or returns null if the job is still in progress. Rereads
- * everything, because the follower's state may be several seconds old.
+ * everything, because the follower's state may be several seconds old. `areMastersOver` tells
+ * whether every master has exited or been silent long enough to count as dead.
  */
 const determineOutcome = async (
   { directory, submission }: StatusFollower,

@@ -123,6 +123,8 @@ const storeInputs = async (
   if (why !== null) refuseUsage(`nothing was added: ${why}`);
   const doubted = items.find(({ parameters = [] }) => needs.noticeOf?.(parameters));
   if (doubted !== undefined) notify(`warning: ${needs.noticeOf?.(doubted.parameters ?? [])}`);
+  // Queued batch jobs will start a new selection, numbered after the next view. The items must be
+  // added to that selection too, or they would be set aside.
   const nextSelection = submission === null ? undefined : (job?.view.view ?? 0) + 1;
   return storeAdd(ports, epoch, items, { retryFailed, nextSelection, applied: selector?.applied });
 };
@@ -144,6 +146,7 @@ const whoRuns = ({ selector }: TargetJob, { added, open }: ControlAdded): string
 
 /**
  * Adds the inputs that `host` specifies. If `host` is null, all failed items are retried instead.
+ * With `retryFailed`, a given input whose item has already failed runs again.
  */
 export const addItems = async (
   steerable: Steerable,

@@ -35,6 +35,7 @@ export interface TargetJob {
 
 export interface InputsToAdd {
   readonly items: readonly NewItem[];
+  /** The number of inputs that were rejected. */
   readonly refused: number;
 }
 

@@ -101,6 +101,7 @@ const resolveQueries = async (
   return [...new Map(items.map((row) => [row.item === '' ? row : row.item, row])).values()];
 };
 
+/** Predicts the effect of cancelling an item of a queued job from the item's row. */
 const outcomeOf = ({ status, reason }: ItemResult): CancelOutcome => {
   if (status === 'done') return 'done';
   if (status !== 'failed') return 'cancelled-waiting';

@@ -22,7 +22,9 @@ import { holdLaterSteps, startLaterSteps } from '../../../jobs/batch/later-steps
 export interface NodeChange {
   /** Messages for the user about what was done or failed. */
   readonly lines: readonly string[];
+  /** True if some or all of the batch jobs could not be submitted or cancelled. */
   readonly isPartial: boolean;
+  /** Counts to include in the command's JSON output. */
   readonly fields: { readonly batchJobsSubmitted?: number; readonly batchJobsCancelled?: number };
 }
 
@@ -34,6 +36,10 @@ const failure = (text: string): NodeChange => ({
   fields: {},
 });
 
+/**
+ * Submits or cancels batch jobs to match what the job now needs. Downstream pipeline steps follow
+ * suit: they are put on hold if the job is paused, and started otherwise.
+ */
 const updateBatchJobs = async (
   submission: StoredSubmission,
   options: ReconcileOptions,
@@ -110,6 +116,10 @@ const countOpenItems = async (directory: RealDirectory): Promise<number> => {
 const onlyIfChanged = (made: NodeChange): NodeChange | null =>
   made.lines.length > 0 ? made : null;
 
+/**
+ * Implements `requestNodesForWork`. `isLive` is true if a master is alive. A submission is closed
+ * once its work has ended, and further work then needs a new, follow-up submission.
+ */
 const requestNodesOrThrow = async (
   directory: RealDirectory,
   isLive: boolean,
@@ -147,8 +157,9 @@ const toPartialFailure = (error: unknown): NodeChange => {
 };
 
 /**
- * Requests nodes after `resume` or `add`. Returns null if there is nothing to request, for example
- * because the job was not started with `submit`, or was stopped.
+ * Requests nodes after `resume` or `add`. `isLive` is true if a master is alive. Returns null if
+ * there is nothing to request, for example because the job was not started with `submit`, or was
+ * stopped.
  */
 export const requestNodesForWork = (
   directory: RealDirectory,

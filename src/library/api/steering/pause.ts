@@ -13,8 +13,11 @@ import {
 } from './request.ts';
 
 interface Situation {
+  /** The requested state: true for `pause`, and false for `resume`. */
   readonly paused: boolean;
+  /** False if the job was already in that state. */
   readonly changed: boolean;
+  /** Whether any master is alive. */
   readonly isLive: boolean;
   readonly isQueued: boolean;
   /**

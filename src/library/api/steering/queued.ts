@@ -22,6 +22,7 @@ interface QueuedCommand {
   readonly command: string;
 }
 
+/** Returns the latest submission, or null if there is none, or it has ended or been stopped. */
 export const openSubmission = async (
   directory: RealDirectory,
 ): Promise<StoredSubmission | null> => {

@@ -89,7 +89,10 @@ export const checkRelease = async ({ job, withinAnswerTimeout }: Steerable): Pro
     );
 };
 
-/** Waits for the effect of a stored request. Never rejects. */
+/**
+ * Waits for the effect of a stored request. Never rejects. Pass `stored` to reuse the ledger logs
+ * that the caller has already read.
+ */
 export const confirm = (
   { ports, dirs, key, withinAnswerTimeout }: Steerable,
   record: StoredRequest,
@@ -107,6 +110,7 @@ export const confirm = (
 
 type Fields = Omit<Steering, 'schema' | 'command' | 'exitCode' | 'live' | 'request' | 'confirmed'>;
 
+/** What a request achieved. The inherited fields are copied to the command's JSON output. */
 export interface SteeringOutcome extends Fields {
   readonly record: StoredRequest;
   readonly confirmation: Confirmation;
@@ -115,6 +119,7 @@ export interface SteeringOutcome extends Fields {
 }
 
 export interface SteeringAnswer {
+  /** The outcome as the JSON object that `--json` prints. */
   readonly record: Steering;
   /**
    * The outcome as human-readable text. If the request is unconfirmed, the first line reports that.

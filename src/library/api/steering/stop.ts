@@ -87,6 +87,7 @@ const endRunning = async (
   return { ...before, running: 0, ...rest, cancelled: before.cancelled + (rest?.cancelled ?? 0) };
 };
 
+/** Stops the job. With `now`, running commands are terminated instead of being left to finish. */
 export const stopJob = async (steerable: Steerable, now: boolean): Promise<SteeringAnswer> => {
   const { ports, job, directory } = steerable;
   // Read the record of the current `submit` only once. If the job is submitted again while this

@@ -32,16 +32,23 @@ import type { EvaluatedJob } from '../preview.ts';
 import type { OwnDirectories } from '../../../jobs/pipelines/step.ts';
 
 export interface TouchAction {
+  /**
+   * - `accept`: treat an outdated result as current.
+   * - `accept-edit`: the same, but also record the present state of its `--makes` paths, because
+   *   they have changed since the attempt.
+   * - `adopt`: treat existing `--makes` paths as the result of an item that has none.
+   */
   readonly action: 'accept' | 'accept-edit' | 'adopt';
   readonly reason: string;
   /** The placeholder values to record for the item's attempt. */
   readonly values: ListedValues;
+  /** The state to record for the item's `--makes` paths. */
   readonly made: MadePath[] | undefined;
   /** The existing attempt that is being accepted. Absent for an adopted item. */
   readonly earlier?: {
     readonly result: AttemptResult;
     readonly record: Result | null;
-    /** The attempt ran on an earlier version of the input. */
+    /** The attempt belongs to the predecessor: the item for an earlier version of this input. */
     readonly isOfPredecessor: boolean;
   };
 }
@@ -64,11 +71,15 @@ export class TouchDecisions {
    * otherwise be left alone.
    */
   private readonly areNamed: boolean;
+  /** Expands the words of an item's command that may name files. */
   private readonly wordsOf: FileWords;
+  /** Expands an item's `--makes` paths. */
   private readonly pathsOf: DeclaredPaths;
+  /** The job's records of `--makes` paths, which show that an earlier attempt wrote to a path. */
   private readonly records: OutputRecords | null;
   private readonly output: string;
   private results: ResultRecords | undefined;
+  /** Checks whether a stored result is still intact. */
   private readonly losses: Losses;
   private attempts: Promise<Map<string, AttemptResult>> | undefined;
 
@@ -91,7 +102,10 @@ export class TouchDecisions {
     this.records = job && new OutputRecords(directory, job.epoch);
   }
 
-  /** Decides what to do with one item. Returns null if its result is up to date, or if `gc` removed its files. */
+  /**
+   * Decides what to do with one item. Returns null if its result is up to date, or if `gc` removed
+   * its files.
+   */
   async decide(
     item: string,
     state: ItemState,
@@ -101,6 +115,8 @@ export class TouchDecisions {
     if (job === null) return this.adopt(item, values, false);
     const { state: found, reasons, remedies } = planItem(item, state, job.facts);
     if (found === 'up-to-date' || found === 'freed') return null;
+    // A remedy is an action that the plan permits. One that ends in `-only` is permitted only for
+    // an item that was named with `--only`.
     const allows = (remedy: 'touch' | 'adopt'): boolean =>
       remedies.includes(remedy) || (areNamed && remedies.includes(`${remedy}-only`));
     if (allows('touch')) return this.accept({ item, state, values }, reasons, job);
@@ -110,6 +126,11 @@ export class TouchDecisions {
     return leave(hasReason(reasons, 'new') ? NO_PATH : reasonsText(reasons) + hint);
   }
 
+  /**
+   * Decides whether the item's existing `--makes` paths can become its result. Output left by an
+   * earlier attempt is adopted only if `hasFailed` is set, which means that the user asked to adopt
+   * a failed item.
+   */
   private async adopt(
     item: string,
     values: ListedValues,
@@ -132,6 +153,10 @@ export class TouchDecisions {
     return { action: 'adopt', reason, values, made };
   }
 
+  /**
+   * Decides whether an outdated result can be accepted. The result belongs either to the item
+   * itself or, if its input was edited, to its predecessor. `reasons` says why it is outdated.
+   */
   private async accept(
     own: { readonly item: string; readonly state: ItemState; readonly values: ListedValues },
     reasons: readonly Reason[],
@@ -191,8 +216,8 @@ export class TouchDecisions {
   }
 
   /**
-   * Reads the current state of the item's `--makes` paths, skipping those that all items share.
-   * Returns a decision to leave the item alone if a path is missing.
+   * Reads the current state of the item's own `--makes` paths, skipping the `common` ones, which
+   * all items share. Returns a decision to leave the item alone if a path is missing.
    *
    * A path inside `{out}` exists only while a command runs. It counts as missing if `needsAll` is
    * set, as it is for adopting output, and is skipped otherwise.

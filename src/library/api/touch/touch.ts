@@ -43,6 +43,7 @@ const NO_WORKERS: WorkerPool = {
 export class Touch {
   /** All items that were not up to date. */
   readonly items: TouchedItem[] = [];
+  /** The inputs that were rejected, each with the reason. */
   readonly refused: { readonly name: string; readonly text: string }[] = [];
   /** True once every input has been dealt with. */
   isComplete = false;

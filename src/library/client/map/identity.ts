@@ -24,6 +24,7 @@ import {
 const SHOWN_CHARACTERS_MAX = 200;
 
 export class MapHistory {
+  /** How many maps have started, keyed by the digest of their source and version. */
   private readonly startCounts = new Map<string, number>();
   /**
    * The XOR of the digests of all finished maps. XOR is used because concurrent maps can finish in

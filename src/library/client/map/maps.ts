@@ -31,7 +31,9 @@ export interface MapOptions {
   readonly signal?: AbortSignal;
 }
 
+/** A map that is in progress on this member. */
 interface OpenMap {
+  /** Identifies the map in requests to the agent. This member's maps are numbered from 1. */
   readonly number: number;
   /** Maps each call's item key to its index. */
   readonly indexes: Map<string, number>;
@@ -48,6 +50,7 @@ interface Collected {
 }
 
 const CONCURRENCY_MAX = 1024;
+/** Calls are sent to the agent in batches, because the length of a request is limited. */
 const CALLS_PER_LINE = 1000;
 
 /**
@@ -67,6 +70,7 @@ export class Maps {
   readonly history = new MapHistory();
   private readonly lines: Lines;
   private readonly files: ItemFiles;
+  /** Settles when this member has ended or has received a stop signal. */
   private readonly ended: Promise<MemberEnd>;
   private readonly open = new Set<OpenMap>();
   private count = 0;

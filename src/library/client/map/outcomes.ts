@@ -45,6 +45,7 @@ const NAME_CHARACTERS_MAX = 256;
 export const stageResult = async (item: Item, result: unknown): Promise<string> => {
   const parts = partsOf(result);
   const chunks = packParts(parts);
+  // `marks` lists the parts that JSON cannot represent, such as typed arrays.
   if (parts.marks.length === 0 && sizeOf(chunks) <= INLINE_BYTES_MAX)
     return `${JSON.stringify(parts.json)}\n`;
   await item.write('value', Buffer.concat(chunks));
