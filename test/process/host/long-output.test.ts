@@ -73,7 +73,7 @@ for (const [what, script] of [
   ['long output', 'head -c 30M /dev/zero'],
   ['a file that the command removes', 'head -c 30M /dev/zero >{out}/f || { rm {out}/f; exit 1; }'],
 ] as const)
-  test(`running out of space for ${what} stops the run without using up an attempt${tagIf(what === 'a file that the command removes', '@gate')}`, async (t) => {
+  test(`running out of disk space while writing ${what} stops the run without using up an attempt${tagIf(what === 'a file that the command removes', '@gate')}`, async (t) => {
     const disk = mountSmall(t, 'size=24m');
     if (disk === null) return;
     const again = () => run(join(disk, 'o'), script, ['--max-attempts', '1']);

@@ -139,7 +139,7 @@ const inputOf = (t: TestContext, text: string): string => {
 for (const kind of ['plain', 'asan'] as const) {
   const lacks = skip || (kind === 'plain' && missingPrograms({ gdb: 'gdb' }));
   test(
-    `out-of-memory errors at two different allocation sites are reported as two bugs (${kind})`,
+    `out-of-memory errors at two different allocation sites are reported as two bugs (${kind} build)`,
     { skip: lacks },
     async (t) => {
       const files = await measure(t, buildOf(kind), ['Table', 'List']);
@@ -154,7 +154,7 @@ for (const kind of ['plain', 'asan'] as const) {
   );
 
   test(
-    `the command to reproduce an out-of-memory finding enforces the memory limit (${kind})`,
+    `the command to reproduce an out-of-memory finding enforces the memory limit (${kind} build)`,
     { skip },
     (t) => {
       const repeat = (text: string) => {
@@ -185,11 +185,15 @@ test('an out-of-memory input is rerun if ASan reports an empty stack', { skip },
   assert.equal(familyOf(diagnosis as CrashDiagnosis), '["out-of-memory","grow_list","run","main"]');
 });
 
-test('only the coverage build decides whether a crash is out of memory', { skip }, async (t) => {
-  const build = { ...buildOf('plain'), sanitizerArgv: [program('asan'), '@@'] };
-  const diagnosis = await examine(build, inputOf(t, 'Quarantined blocks'), scratchDirectory(t));
-  assert.equal((diagnosis as CrashDiagnosis).type, 'SIGABRT');
-});
+test(
+  'a crash is not classified as out of memory if only the sanitizer build exceeds the memory limit',
+  { skip },
+  async (t) => {
+    const build = { ...buildOf('plain'), sanitizerArgv: [program('asan'), '@@'] };
+    const diagnosis = await examine(build, inputOf(t, 'Quarantined blocks'), scratchDirectory(t));
+    assert.equal((diagnosis as CrashDiagnosis).type, 'SIGABRT');
+  },
+);
 
 /** Creates a job directory with the given seeds and an `./executor` that runs `script`. */
 const prepare = (t: TestContext, seeds: readonly string[], script: string) => {
@@ -256,7 +260,7 @@ test(
 );
 
 test(
-  'the default memory limit applies only to the coverage build, and the limit never affects the build digest',
+  'the default memory limit applies only to the coverage build, and changing --memory-limit does not make it count as a different build',
   { skip },
   async () => {
     const limitsOf = async (...flags: string[]) => {

@@ -126,7 +126,7 @@ test('unreadable files or directories in {out} fail the item and are still clean
 });
 
 for (const [how, rest] of [
-  ['makes {out} again', 'mkdir -p "$2"; echo 2 >"$2/second"'],
+  ['recreates {out}', 'mkdir -p "$2"; echo 2 >"$2/second"'],
   ['leaves an empty {out}', 'mkdir -p "$2"; [ ! -e "$2/first" ] || echo 2 >"$2/second"'],
   ['fails', 'echo 2 >"$2/second"'],
 ])

@@ -96,7 +96,7 @@ test('with --feedback, a symlink in {out} never becomes an item, even in a secon
 });
 
 for (const results of ['files', 'table'])
-  test(`a failed item keeps its last attempt's files, and exceeding an output limit is not retried (${results})`, async (t) => {
+  test(`a failed item keeps its last attempt's files, and exceeding an output limit is not retried (--results ${results})`, async (t) => {
     const fixture = makeFixture(t, 5);
     const script = `cat "$1" >>'${fixture.path}/marks'
       case $(cat "$1") in

@@ -124,7 +124,7 @@ const commandOf = (paths: readonly Path[], root: string, random: SeededRandom): 
 };
 
 for (let seed = 0; seed < amount('FLOCKSTEP_SEEDS', LINES_OF_A_ROUND, 100); seed += 1)
-  test(`editing a path in the command outdates a result unless the run reported it as not compared, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
+  test(`editing a file that the command names outdates the result, unless the run warned that it does not track that file, seed ${seed}${tagIf(seed === 0 || seed === 3, '@gate')}`, async (context) => {
     const root = enterNewDirectory(context);
     const paths = pathsOf(seed);
     const write = (name: string, text: string): void => {

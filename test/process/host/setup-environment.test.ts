@@ -100,7 +100,7 @@ test('--setup can activate a mamba or micromamba environment, and fails if the e
 });
 
 for (const starter of ['python', 'threads'] as const)
-  test(`${starter}: commands of all masters get the --setup variables, and a daemon started there keeps running`, async (t) => {
+  test(`with the ${starter} spawner, commands of all masters get the --setup variables, and a daemon started by --setup keeps running`, async (t) => {
     const place = temporaryDirectory(t);
     t.after(() => killAllWith(place));
     writeProgram(join(place, 'bin/tool'), 'echo "tool $OMP_NUM_THREADS $GOMAXPROCS"');

@@ -196,7 +196,7 @@ test('each worker alternates READY and RESULT messages over 200 short commands',
   assert.equal(lines(), 600);
 });
 
-test("commands whose dispatch was delayed by a master's hang are returned without being started", async (t) => {
+test('commands that were queued for a worker while the master hung are handed back to the master without being started', async (t) => {
   const bench = await startPool(t);
   const made = (token: number): string => join(bench.directory, `made-${token}`);
   bench.idle.clear();

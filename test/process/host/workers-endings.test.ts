@@ -90,7 +90,7 @@ for (const starter of ['threads', 'python'] as const) {
     }
   });
 
-  test(`${starter}: a real-time signal is reported for commands that end together`, async (t) => {
+  test(`${starter}: when a real-time signal kills several commands at once, each result names that signal`, async (t) => {
     const bench = await startPool(t, { starter, size: 6 });
     const mark = `together-${starter}-${process.pid}`;
     t.after(() => killAllWith(mark));

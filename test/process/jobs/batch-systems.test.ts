@@ -106,7 +106,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(await (await signalledInPbs(t, 'substate = 60', false)).published, 0);
   });
 
-  it("a user's TERM in a PBS job lets a command finish", async (t) => {
+  it('a master lets its command finish if SIGTERM comes from a user while the PBS job is still running', async (t) => {
     const { fixture, published, hasAsked } = await signalledInPbs(t, 'substate = 42', false);
     await waitUntil(hasAsked, 'the master to ask qstat');
     await sleep(1000);
@@ -218,7 +218,7 @@ describe('signals', { concurrency: 4 }, () => {
     ['nohup', 0],
     ['env', 75],
   ] as const)
-    it(`a run started by ${starter} exits with ${status} after SIGHUP @gate`, async (t) => {
+    it(`a run started through the ${starter} command exits with status ${status} after SIGHUP @gate`, async (t) => {
       const fixture = makeFixture(t, 2);
       const words = [CLI, ...runOf(fixture, 1, [fixture.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
@@ -298,7 +298,7 @@ for (const [count, isStopped] of [
   [isLong ? 1024 : 64, true],
 ] as const)
   it(
-    `${count} commands run at once within the stated limit of open files${isStopped ? ', and are stopped' : ''}`,
+    `${count} commands can run at once${isStopped ? ' and be stopped' : ''} with ulimit -n set to the stated requirement`,
     { skip: !hasFiles },
     async (t) => {
       const fixture = makeFixture(t, count);

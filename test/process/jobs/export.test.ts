@@ -186,7 +186,7 @@ test('a relative symlink out of {out} still resolves after export, and verify de
   assert.match(stdout, /"large" .* has 5 bytes instead of 2000000/);
 });
 
-test('an export gives the current result the unsuffixed name and reports any leftover results @mutants', async (t) => {
+test('when two results have the same name, an export adds a suffix to the older one and warns about results that are no longer current @mutants', async (t) => {
   const shell = new Shell(t);
   const run = ['run --quiet --input now --output o --export e', 'cat {}'] as const;
   const exportFrom = async (batch: string): Promise<string> => {
@@ -246,7 +246,7 @@ test(
   },
 );
 
-test("an export does not rename a user's file to a name that it is writing concurrently", async (t) => {
+test("when an export moves a user's file out of the way, a result that is being written to the backup name does not overwrite it", async (t) => {
   const { path: root } = makeFixture(t, 0);
   const guard = new ExportGuard(new ExportTree(root), []);
   fs.writeFileSync(join(root, 'd'), 'notes');

@@ -112,7 +112,7 @@ interface Harness {
 const OVERFLOW = 'heap-buffer-overflow';
 const HARNESSES: Readonly<Record<string, Harness>> = {
   'a libFuzzer harness': { type: OVERFLOW, options: [], compiler: `${ASAN},fuzzer -DLIBFUZZER` },
-  'a persistent loop': {
+  'an AFL persistent-mode loop': {
     isRare: true,
     type: OVERFLOW,
     options: [],
@@ -123,7 +123,7 @@ int main(void) {
   while (__AFL_LOOP(1000)) LLVMFuzzerTestOneInput(data, __AFL_FUZZ_TESTCASE_LEN);
 }`),
   },
-  'an extension, where only the sanitizer build tells it from another': {
+  '--extension, when only the sanitizer build distinguishes it from another bug': {
     type: OVERFLOW,
     options: ['--extension', 'png', '--sanitizer-build', './sanitized'],
     compiler: 'afl-clang-fast',
@@ -132,14 +132,14 @@ int main(void) {
       '  if (!strstr(words[1], ".png")) return 0;\n$&',
     ),
   },
-  'standard input and an exit code': {
+  'a target that reads standard input and signals a crash by its exit code': {
     type: 'exit-3',
     options: ['--stdin'],
     compiler: 'afl-clang-fast',
     source: SOURCE.replace('overflow();', 'exit(3);'),
     environment: { AFL_CRASH_EXITCODE: '3' },
   },
-  'a leak': {
+  'a target that leaks memory': {
     type: 'memory-leak',
     options: [],
     source: SOURCE.replace('overflow();', 'for (int n = 0; n < 9; n++) sink = !malloc(9);'),

@@ -151,7 +151,7 @@ test('a master that stalls past its TTL during gc reruns the item and produces a
   assert.ok(files.includes('first') && files.includes('second'), files.join());
 });
 
-test('fresh-name register files are removed by the next run and by gc (P-146)', async (t) => {
+test('register files left by a run with --carrier fresh-name are removed by the next run and by gc --retire (P-146)', async (t) => {
   const fixture = makeFixture(t, 1);
   const trails = (): string[] =>
     readdirSync(join(directoryOf(fixture), 'registers')).filter((name) => name.endsWith('.d'));

@@ -95,7 +95,7 @@ test('a truncated result table or a damaged record invalidates the cached check 
   assert.deepEqual([await sparesLedger(), await search()], [false, 1]);
 });
 
-test('without an index, the check for lost results lists a directory only if a record is missing from it @gate', async (t) => {
+test('without an index, the check for lost results lists a results directory only if a record in it appears to be missing @gate', async (t) => {
   const { output, sh, search } = await scene(t, true, 9);
   const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs, 'readdir')];
   const listedFolders = (): string[] =>

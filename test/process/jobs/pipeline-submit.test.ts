@@ -13,7 +13,7 @@ import { openCoordinationForReading } from '../../../src/host/fs/open.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 import { setUp } from '../submit-fixture.ts';
 
-test('a local run submits its waiting downstream steps, except those that have been run in the meantime', (context) => {
+test('when a local run finishes, it queues the submitted steps that were waiting for it, except those already run locally', (context) => {
   const { run, lines } = setUp(context);
   run(`set -e; trap 'touch go' EXIT
     flockstep run --output a --workers 2 -- sh -c 'touch up; until [ -e {} ]; do sleep 0.2; done' ::: up go &

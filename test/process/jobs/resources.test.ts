@@ -9,7 +9,7 @@ import { flockstep, makeFixture, reportIn } from '../cli-helpers.ts';
 
 // model/time-limits.test.ts checks exactly when the master stops, and that another master
 // continues.
-test('a master stops because its batch job ends, and the next one completes the job', async (context) => {
+test("a master stops shortly before its batch job's time limit, and a later master completes the job", async (context) => {
   const fixture = makeFixture(context, 3);
   const words = [
     ...['master', '--join', '--create', '--json', '--workers', '1'],

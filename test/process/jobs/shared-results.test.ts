@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { readResults } from 'flockstep';
 import { steeredJob } from '../steering-helpers.ts';
 
-test('readResults gives the results of all jobs that publish in one directory', async (t) => {
+test('readResults returns the results of all jobs that share one output directory', async (t) => {
   const job = steeredJob(t, 0);
   for (const name of ['a', 'b']) mkdirSync(join(job.path, `records-${name}`));
   for (const name of ['a', 'b'])

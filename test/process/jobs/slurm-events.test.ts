@@ -150,9 +150,9 @@ describe("submit and the manual's examples on a real Slurm", together, () => {
   });
 
   for (const [how, options] of [
-    ['requeues', ''],
-    ['cancels', '--partition scavenger'],
-    ['may not requeue', '--sbatch --no-requeue'],
+    ['requeues preempted batch jobs', ''],
+    ['cancels preempted batch jobs', '--partition scavenger'],
+    ['is not allowed to requeue the batch job', '--sbatch --no-requeue'],
   ])
     test(`a job completes after being preempted by a site that ${how}`, async (context) => {
       const site = await Site.open(context, { nodes: 1, items: 6 });

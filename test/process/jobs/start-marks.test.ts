@@ -33,7 +33,7 @@ test('a step waits for a slow-starting upstream run whose output directory is se
 });
 
 test(
-  'gc --files refuses to delete files that a running step reads, and unrelated jobs never access that step',
+  "gc --files refuses to delete files that a running step reads, and run and gc on unrelated jobs never access that step's directory",
   { skip: missingPrograms({ strace: 'strace' }) },
   async (t) => {
     const shell = new Shell(t);

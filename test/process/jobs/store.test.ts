@@ -220,7 +220,7 @@ test('the last line of long output is never read from a damaged file, and remain
   await expect(0, 'verify o --contents');
 });
 
-test("a result's state is computed from its own project's files, regardless of the current directory", async (context) => {
+test('whether a result is outdated depends on the files in its own copy of the project, not on those in the current directory', async (context) => {
   const { cwd, sh, states } = project(context);
   sh('mkdir p; echo 1 >p/ref');
   await command(['run', '--output', 'o', '--', 'cat', ':::', 'ref'], { cwd: join(cwd, 'p') });
@@ -228,7 +228,7 @@ test("a result's state is computed from its own project's files, regardless of t
   assert.deepEqual([await states('p/o'), await states('q/o')], [['up-to-date'], ['outdated']]);
 });
 
-test('gc keeps the files that are inputs of --feedback', async (context) => {
+test('gc --files keeps output files that --feedback turned into inputs', async (context) => {
   const { expect, sh } = project(context);
   sh('mkdir in; echo seed >in/a');
   await expect(0, 'run --feedback --input in --output o SCRIPT', 'cat {}; echo child >{out}/f');

@@ -13,7 +13,7 @@ const storedIn = (shell: Shell, folder: string): string[] =>
     .filter((name) => /[0-9a-f]{64}/.test(name))
     .map((name) => join(folder, name));
 
-test('verify ignores a deleted superseded result and explains how to rerun a lost result of earlier inputs', async (t) => {
+test('verify ignores a deleted superseded result and explains how to rerun a lost result whose input is no longer selected', async (t) => {
   const shell = new Shell(t);
   const run = (input: string): Promise<unknown> =>
     shell.expect(0, `run --rerun changed --output out --input ${input}`, 'cp {} {out}/copy');

@@ -73,7 +73,7 @@ const busyShard = (job: Job): { readonly folder: string; readonly highest: numbe
 
 const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
   [
-    'an edited byte of evidence',
+    'an altered lock proof record',
     ({ state }) => {
       const path = state('evidence/1.0.json');
       writeFileSync(path, readFileSync(path, 'utf8').replace('"clients":1', '"clients":2'));
@@ -81,12 +81,12 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /evidence\/1\.0\.json digest does not match/,
   ],
   [
-    'evidence that calls itself verified',
+    'a lock proof record that is marked as verified with only one client',
     ({ state }) => rewrite(state('evidence/1.0.json'), (record) => ({ ...record, verified: true })),
     /evidence\/1\.0\.json a verified proof requires at least two clients/,
   ],
   [
-    'evidence of a view that does not exist',
+    'a lock proof record for a view that does not exist',
     ({ state }) => {
       renameSync(state('evidence/2.0.json'), state('evidence/9.0.json'));
       rewrite(state('evidence/9.0.json'), (record) => ({ ...record, view: 9 }));
@@ -102,18 +102,18 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /views\/1\.json truncated/,
   ],
   [
-    'a view that is gone',
+    'a missing view record',
     ({ dir }) => rmSync(join(dir, 'views/1.json')),
     /views\/1\.json is missing/,
   ],
   [
-    'a view that follows another one',
+    'a view record with the wrong digest for its predecessor',
     ({ dir }) =>
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, previous: 'e'.repeat(64) })),
     /views\/2\.json expects the previous view to have digest e{64}/,
   ],
   [
-    'an incarnation that lives twice',
+    'a new run whose first view includes members of the previous run',
     ({ dir }) => {
       const first = JSON.parse(readFileSync(join(dir, 'views/1.json'), 'utf8')) as Fields;
       rewrite(join(dir, 'views/2.json'), (record) => ({ ...record, members: first['members'] }));
@@ -126,7 +126,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /ledger\/\d+\/1-[0-9a-f]+\/2\.json is missing, though a later/,
   ],
   [
-    'a transaction with a changed operation',
+    'a ledger transaction that was altered after the next one was written',
     (job) =>
       rewrite(join(busyShard(job).folder, '2.json'), (record) => ({
         ...record,
@@ -135,7 +135,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /ledger\/\d+\/1-[0-9a-f]+\/3\.json it does not follow its predecessor/,
   ],
   [
-    'a token that does not grow',
+    'a claim whose lease token is out of sequence',
     (job) => {
       const { folder, highest } = busyShard(job);
       const path = [...Array(highest).keys()]
@@ -151,23 +151,23 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /\(claim\): wrong-token/,
   ],
   [
-    'a foreign file in a shard',
+    'an unrelated file in a ledger shard',
     (job) => writeFileSync(join(busyShard(job).folder, 'notes.txt'), 'x'),
     /notes\.txt is not a transaction/,
   ],
   [
-    'a job of other shards',
+    'a ledger with more shards than job.json declares',
     ({ state }) => rewrite(state('job.json'), (record) => ({ ...record, shards: 3 })),
     /ledger\/3 is not a shard of the job/,
   ],
-  ['a job that is gone', ({ state }) => rmSync(state('job.json')), /job\.json is missing/],
+  ['a missing job.json', ({ state }) => rmSync(state('job.json')), /job\.json is missing/],
   [
-    'a result that is gone',
+    'a missing result of a done item',
     (job) => rmSync(firstResult(job)),
     /is missing, but the ledger records the item as done/,
   ],
   [
-    'a result with another content',
+    'a result that differs from the one recorded in the ledger',
     (job) => rewrite(firstResult(job), (record) => ({ ...record, durationMs: 424_242 })),
     /is not the result recorded in the ledger/,
   ],
@@ -177,12 +177,12 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /results\/.*\.json unknown version/,
   ],
   [
-    'a result of another epoch',
+    'a result that belongs to a different job',
     (job) => rewrite(firstResult(job), (record) => ({ ...record, epoch: 'e'.repeat(64) })),
     /is a result of a different job \(epoch e{64}/,
   ],
   [
-    'a result that nobody decided on',
+    'a result whose item is not in the ledger',
     (job) => {
       const item = 'ab'.repeat(32);
       mkdirSync(join(job.output, 'results/ab'), { recursive: true });
@@ -201,7 +201,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /belongs to item [0-9a-f]{64}/,
   ],
   [
-    'a second result in the wrong folder',
+    'a copy of a result in the wrong directory',
     (job) => {
       const [first = ''] = resultsIn(job);
       mkdirSync(join(job.output, 'results/zz'));
@@ -210,7 +210,7 @@ const TAMPERINGS: readonly (readonly [string, (job: Job) => void, RegExp])[] = [
     /results\/zz\/[0-9a-f]{64}\.json is not a result/,
   ],
   [
-    'a content that is gone',
+    'a missing output file of a result',
     (job) => {
       const [folder = ''] = readdirSync(join(job.output, 'files'));
       rmSync(join(job.output, 'files', folder), { recursive: true });

@@ -147,7 +147,11 @@ print(m.exit_code, end="")`);
 // process outlives the program.
 for (const [how, fork, options] of [
   ['by C code', 'ctypes.PyDLL(None).fork()', ''],
-  ['behind a wrapper', 'os.fork()', `command=["sh", "-c", 'flockstep "$@"; :', "sh"]`],
+  [
+    'while the agent runs under a wrapper script',
+    'os.fork()',
+    `command=["sh", "-c", 'flockstep "$@"; :', "sh"]`,
+  ],
 ])
   test(
     `a killed program fails its attempt even if a child forked ${how} is still alive`,

@@ -147,7 +147,7 @@ test('an agent revokes a timed-out item and rejects its late completion', async 
   assert.equal((await agent.next('ended')).exitCode, 1);
 });
 
-test('the job waits for a program that may still publish', async (context) => {
+test("a job with no items left does not end while an agent's program may still publish new items", async (context) => {
   const fixture = makeFixture(context, 0);
   const [agent, feeder] = await startAgents(context, fixture, 2);
   assert.ok(agent !== undefined && feeder !== undefined);
@@ -323,7 +323,7 @@ test('agents can join and leave a running job, and an agent still waiting for pe
   assert.equal(await lonely.ended, 75, lonely.words);
 });
 
-test('a plain JSON-lines client receives large values, and a rejected exchange request breaks the collective @gate', async (context) => {
+test("a client that speaks the agent's JSON-lines protocol directly receives large values, and an invalid value fails the collective on all members @gate", async (context) => {
   const fixture = makeFixture(context, 0);
   const both = [0, 1].map(
     (rank) =>

@@ -57,7 +57,7 @@ const LINES: readonly (readonly [string, string, number, number])[] = [
  */
 const NOT_COMPARED = ['feedback', 'once-per-content', 'placeholder', 'workdir', 'dry-run'];
 
-test('the dry-run count tests cover every input option', () => {
+test('every input option is either used in the command lines that compare --dry-run with a real run, or listed as exempt', () => {
   const words = new Set(LINES.flatMap(([, line]) => line.split(' ')));
   const absent = groupFlags(JOB_FLAGS)
     .filter(({ subject }) => ['inputs', 'parameters', 'pipelines'].includes(subject))

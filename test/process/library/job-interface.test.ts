@@ -86,7 +86,7 @@ const WORK = `case $1 in
   *) seq 40000; echo "$1" >"$2/name";;
 esac`;
 
-test('a program follows a live job, and adds and cancels items within the loop', async (context) => {
+test("a program can add and cancel items while it iterates over a running job's results with follow()", async (context) => {
   const { root, run } = setUp(context);
   const output = join(root, 'out');
   await assert.rejects(openJob(output), { code: 'E_DIRECTORY' });

@@ -134,7 +134,7 @@ test('a failed join rejects with the error code of the agent', async (context) =
   await assert.rejects(join({ ...options, size: 2, joinTimeoutMs: 500 }), code('E_RENDEZVOUS'));
 });
 
-test('startCluster also works on a real directory', async (context) => {
+test('members of a startCluster test cluster can exchange messages and process items in a directory on disk', async (context) => {
   const fixture = makeFixture(context, 0);
   const cluster = await startCluster({
     masters: 2,
@@ -196,7 +196,7 @@ test('two members allreduce 20 MB arrays, and gc removes an unread value file', 
   assert.deepEqual([await collect(), mailboxes()], [0, []]);
 });
 
-test('calls are typed by their procedures, and an await using declaration closes the member', async (context) => {
+test('the argument and result types of a remote call are inferred from its procedure, and an await using declaration closes the member', async (context) => {
   const fixture = makeFixture(context, 0);
   const run = async () => {
     await using cluster = await join({

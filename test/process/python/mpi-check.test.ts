@@ -63,7 +63,7 @@ describe('flockstep.mpi --check', { skip: missingNumpy(), concurrency: 2 }, () =
     });
 
   for (const name of ['search_between_polls', 'poll_until_deadline', 'poll_beside_child'])
-    test(`--check accepts the MPI program ${name}`, async (context) => {
+    test(`--check does not report a deadlock in a program that polls for a long time and then proceeds (${name})`, async (context) => {
       const { statuses, stderr } = await check(context, 1, PROGRAMS, name);
       assert.deepEqual({ statuses, stderr }, { statuses: [0], stderr: '' });
     });

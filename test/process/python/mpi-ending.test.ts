@@ -25,7 +25,7 @@ describe('how MPI ranks exit', { concurrency: true, timeout: 240_000 }, () => {
     ['all', ['SIGUSR1', 'SIGUSR2', 'SIGTERM'], 143],
     ['one', ['SIGHUP'], 129],
   ] as const)
-    test(`ranks on two masters can still communicate after ${signals.join()} is sent to ${receivers}${tagIf(receivers === 'all', '@gate')}`, async (context) => {
+    test(`ranks on two masters can still communicate after ${signals.join()} is sent to ${receivers} of the masters${tagIf(receivers === 'all', '@gate')}`, async (context) => {
       const { statuses, stdout, stderr } = await run(
         context,
         2,

@@ -20,7 +20,7 @@ for (const masters of [1, 3])
   });
 
 for (const who of ['master', 'rank'])
-  test(`a ${who} that cannot write its message buffer file reports the directory`, async (context) => {
+  test(`a ${who} that cannot write its message buffer file names that file's directory in its error`, async (context) => {
     const { statuses, stderr } = await launch(context, 1, ['-n', '2', LARGE, 'full', who]).ended;
     assert.deepEqual(statuses, [75]);
     assert.match(

@@ -30,12 +30,12 @@ const SIGNALLED = `LAUNCHER_PID=$$ exec ${TWO_RANKS} signalled`;
  * catch a command that fails identically in both.
  */
 const ALIKE: Record<string, readonly [line: string, status: number, files: number]> = {
-  'variables, arguments, input and exit handlers': [
+  'ranks get their variables, arguments and standard input, and run their exit handlers': [
     `echo typed | mpirun -np 2 --mca mca_base_env_list GIVEN=1 --bind-to none ${PROGRAM} surroundings -n 'a b' ''`,
     0,
     10,
   ],
-  'a shell around the program, in another directory': [
+  'a program started through a shell in the -wdir directory': [
     `mkdir in && mpiexec -n 2 -wdir in sh -c '${PROGRAM} surroundings; true' </dev/null`,
     0,
     11,
@@ -51,19 +51,31 @@ const ALIKE: Record<string, readonly [line: string, status: number, files: numbe
     4,
     0,
   ],
-  'sys.exit while a rank computes': [`WORK_SECONDS=1 ${TWO_RANKS} fails 'sys.exit(3)'`, 3, 1],
+  'one rank calls sys.exit while another is still computing': [
+    `WORK_SECONDS=1 ${TWO_RANKS} fails 'sys.exit(3)'`,
+    3,
+    1,
+  ],
   'an exception under -m mpi4py': [
     `mpiexec -n 2 "$PYTHON" -m mpi4py "$PROGRAM" fails 'leave("last"); 1 / 0'`,
     1,
     1,
   ],
-  Abort: [`${TWO_RANKS} fails 'comm.Abort(7)'`, 7, 0],
+  'a rank calls Abort': [`${TWO_RANKS} fails 'comm.Abort(7)'`, 7, 0],
   'a killed rank': [`${TWO_RANKS} fails 'signal.raise_signal(9)'`, 137, 0],
-  'USR2 that the ranks handle': [`WORK_SECONDS=0 ${SIGNALLED} SIGUSR2 handles`, 0, 2],
-  'an executor that starts its workers': [`mpiexec -n 1 ${PROGRAM} pool`, 0, 1],
-  'an executor without a launcher': [`${PROGRAM} pool`, 0, 1],
-  'mpi4py.util': [`${TWO_RANKS} utilities`, 0, 8],
-  'mpi4py.bench': ['mpiexec -n 2 "$PYTHON" -m mpi4py.bench helloworld | sort | grep . >out', 0, 1],
+  'the launcher receives SIGUSR2 and the ranks handle it': [
+    `WORK_SECONDS=0 ${SIGNALLED} SIGUSR2 handles`,
+    0,
+    2,
+  ],
+  'an MPIPoolExecutor that starts its own workers': [`mpiexec -n 1 ${PROGRAM} pool`, 0, 1],
+  'an MPIPoolExecutor without a launcher': [`${PROGRAM} pool`, 0, 1],
+  'a program that uses mpi4py.util': [`${TWO_RANKS} utilities`, 0, 8],
+  'the helloworld command of mpi4py.bench': [
+    'mpiexec -n 2 "$PYTHON" -m mpi4py.bench helloworld | sort | grep . >out',
+    0,
+    1,
+  ],
 };
 
 const oneRankWrites = (words: string): string => `mpiexec -n 1 sh -c 'printf %s "${words}" >out'`;

@@ -105,7 +105,7 @@ slots("-H", "localhost", "-host", "localhost:2,localhost:*")`;
     assert.deepEqual(lines, ['8 2 3 4 5 1 11']);
   });
 
-  test('advice from the agent is reworded to use flockstep.mpi options', async (context) => {
+  test('hints that name flockstep CLI options are rewritten to name the equivalent flockstep.mpi settings', async (context) => {
     const script = `mpi -c 'from flockstep.mpi._master.options import in_own_terms
 print(in_own_terms("try --lock names. Use --size 2, as in \`qualify --size 2 --lock fcntl\`"))'`;
     assert.deepEqual(await printed(context, script), [
@@ -183,7 +183,7 @@ exec(sys.argv[1])`;
     assert.equal(stderr.split('Traceback').length, 2);
   });
 
-  test("the user's files may have the names of standard modules", async (context) => {
+  test('an MPI program runs even if its files shadow standard Python modules such as queue and random', async (context) => {
     const script = 'mpi -n 2 queue.py; "$PY" queue.py';
     const files = {
       'queue.py': `import token\n${SUM}import random\nassert token.mine and random.mine`,

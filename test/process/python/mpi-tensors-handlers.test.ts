@@ -16,13 +16,13 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     assert.deepEqual(await run(context, 'tensors', '--check'), SUCCESS);
   });
 
-  test('reports the reduction of a bfloat16 tensor under --check', async (context) => {
+  test('fails with an error under --check if a program reduces a bfloat16 tensor', async (context) => {
     const { statuses, stderr } = await run(context, 'bfloat16_sum', '--check');
     assert.deepEqual(statuses, [1]);
     assert.match(stderr, /such as bfloat16\n {2}rank \d: Allreduce at tensors_handlers\.py/);
   });
 
-  test('applies an error handler only to its own object', async (context) => {
+  test('applies an error handler only to the MPI object on which it was set', async (context) => {
     assert.deepEqual(await run(context, 'handlers'), SUCCESS);
   });
 
@@ -30,7 +30,7 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     ['fatal_at_wait', 15, 'ERRORS_ARE_FATAL: MPI_ERR_TRUNCATE'],
     ['fatal_in_window', 6, 'ERRORS_ABORT: MPI_ERR_RANK'],
   ] as const)
-    test(`uses the MPI error class as the exit status in ${name}${tagIf(name === 'fatal_at_wait', '@gate')}`, async (context) => {
+    test(`exits with the MPI error class as its status when a call fails under a fatal error handler (${name})${tagIf(name === 'fatal_at_wait', '@gate')}`, async (context) => {
       const { statuses, stderr } = await run(context, name);
       assert.deepEqual(statuses, [status], stderr);
       assert.match(stderr, new RegExp(`in ${name}\n.*failed under MPI.${summary}`, 's'));
@@ -44,7 +44,7 @@ describe('flockstep.mpi', { skip: missingNumpy() }, () => {
     assert.deepEqual(statuses, [6], stderr);
   });
 
-  test('checks the dtype of a tensor under a fatal error handler', async (context) => {
+  test("reports a tensor's mismatched dtype under --check even if a fatal error handler is set", async (context) => {
     const { statuses, stderr } = await run(context, 'checked_under_fatal_handler', '--check');
     assert.deepEqual(statuses, [1]);
     assert.match(stderr, /Allreduce at tensors_handlers\.py:\d+ reduces float32 as MPI\.DOUBLE/);

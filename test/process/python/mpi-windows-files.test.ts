@@ -29,7 +29,7 @@ describe('windows and files of flockstep.mpi', { skip: missingCloudpickle, concu
   });
 
   for (const globals of ['released', 'held'])
-    test(`exit handlers and finalizers can use MPI (globals: ${globals})`, async (context) => {
+    test(`exit handlers and finalizers can use MPI when the program's globals are ${globals} during interpreter shutdown`, async (context) => {
       const program = ['-n', '3', programNamed('cleanup.py'), globals];
       const { directory, ended } = launch(context, 1, program);
       assert.deepEqual(await ended, { statuses: [0], stdout: '41\n', stderr: '' });

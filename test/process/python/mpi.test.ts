@@ -94,7 +94,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     ['pool', ['-m', 'mpi4py.futures']],
     ['comm', []],
   ] as const)
-    test(`the ${kind} executor runs the program's functions`, async (context) => {
+    test(`an mpi4py.futures executor (${kind}) runs the program's functions and returns their results and exceptions`, async (context) => {
       const { ended } = launch(context, 1, ['-n', '3', ...module, PROGRAMS, 'pool', kind]);
       const stdout = "2 ValueError('negative') True\n";
       assert.deepEqual(await ended, { statuses: [0], stdout, stderr: '' });
@@ -110,7 +110,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
     ['SIGTERM', 2, 143, /was stopped by SIGTERM/],
     ['kill-master', 2, 1, /the master of ranks 2 and 3 on \S+ is gone/],
   ] as const)
-    test(`${how} terminates all ranks and their child processes with ${masters} masters`, async (context) => {
+    test(`a failure or signal (${how}) terminates all ranks and their child processes with ${masters} masters`, async (context) => {
       const { statuses, stdout, stderr } = await run(context, masters, 'fails', how);
       const expected = Array(how === 'kill-master' ? 1 : masters).fill(status);
       assert.deepEqual(statuses.filter(Boolean), expected, stderr);
@@ -167,7 +167,7 @@ describe('flockstep.mpi', { skip: missingCloudpickle, concurrency: 2 }, () => {
   });
 });
 
-test('two masters run with the standard library alone', async (context) => {
+test('an MPI program runs on two masters with no Python packages other than the standard library', async (context) => {
   const [python = '', ...module] = MPI;
   const program = 'from mpi4py import MPI; print(MPI.COMM_WORLD.allreduce(1))';
   const words = [python, '-S', ...module, '--masters', '2', '--dir', 'masters', '-c', program];

@@ -35,15 +35,19 @@ const printedBy = (cwd: string, script: string): string =>
     encoding: 'utf8',
   });
 
-test('a worker runs the function that was submitted', { skip }, (context) => {
-  const script = `
+test(
+  'an Executor does not confuse submitted calls that differ only in same-named functions or in shared references',
+  { skip },
+  (context) => {
+    const script = `
 functions = [partial(gap, a, b, 3), partial(gap, b, a, 3)]
 functions += [partial(is_shared, [[0]] * 2), partial(is_shared, [[0], [0]])]
 with flockstep.Executor("job", 1) as pool:
     print(*(pool.submit(each).result() for each in functions))
 `;
-  assert.equal(printedBy(temporaryDirectory(context), script), '-6 6 True False\n');
-});
+    assert.equal(printedBy(temporaryDirectory(context), script), '-6 6 True False\n');
+  },
+);
 
 test(
   'a resumed run detects that two functions with the same name were swapped @gate',

@@ -90,7 +90,7 @@ describe('members in Python', SUITE, () => {
     );
   });
 
-  test('rank 0 reduces large values on behalf of all members, unless their results would differ', async (context) => {
+  test('rank 0 reduces large values on behalf of all members, unless each member would compute a different result', async (context) => {
     const { run } = membersOf(context, 'reduce_large');
     await Promise.all([0, 1, 2].map((rank) => run({ options: { size: 3, rank } })));
   });

@@ -110,7 +110,7 @@ const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, index) => from + index);
 
 test(
-  'a script that resumes reads the ledger once, and writes only for changed calls @gate',
+  'a resumed Python script reads the ledger only once, and writes records only for calls that changed @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call, lines } = scriptIn(t);

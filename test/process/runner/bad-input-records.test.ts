@@ -235,18 +235,23 @@ const checkKind = async (t: TestContext, kind: Kind, template: Fixture): Promise
   }
 };
 
-test('damaged records', { concurrency: 3 }, async (t) => {
-  const template = makeFixture(t, ITEMS);
-  const stored = makeFixture(t, ITEMS);
-  await Promise.all([makeStoppedJob(t, template), makeStoppedJob(t, stored, true)]);
-  await Promise.all(
-    KINDS.filter(({ mutations }) => mutations.length > 0).map((kind) =>
-      t.test(`${kind.name}: ${kind.mutations.join(', ')}`, (each) =>
-        checkKind(each, kind, kind.name === 'a stored input' ? stored : template),
+test(
+  'masters reject a damaged coordination file, and the job completes once it is restored or removed',
+  { concurrency: 3 },
+  async (t) => {
+    const template = makeFixture(t, ITEMS);
+    const stored = makeFixture(t, ITEMS);
+    await Promise.all([makeStoppedJob(t, template), makeStoppedJob(t, stored, true)]);
+    await Promise.all(
+      KINDS.filter(({ mutations }) => mutations.length > 0).map((kind) =>
+        t.test(
+          `masters fail with E_RECORD if ${kind.name} is damaged or replaced (${kind.mutations.join(', ')})`,
+          (each) => checkKind(each, kind, kind.name === 'a stored input' ? stored : template),
+        ),
       ),
-    ),
-  );
-});
+    );
+  },
+);
 
 /**
  * Creates a job whose only result is committed and has a complete (sealed) record in the staging

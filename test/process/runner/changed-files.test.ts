@@ -268,7 +268,7 @@ for (const [first, second] of [
   ['after', 'before'],
   ['before', 'after'],
 ] as const)
-  test(`editing a --setup program causes a rerun when one run checks it ${first} setup and the next ${second} setup @gate`, async (t) => {
+  test(`editing a program that --setup provides causes a rerun, even if one run reads program versions ${first} --setup runs and the next run reads them ${second} it @gate`, async (t) => {
     const { cwd, write } = jobOn(t);
     const host = {
       input: join(cwd, 'in'),

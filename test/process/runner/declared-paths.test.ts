@@ -220,7 +220,7 @@ test('a retry that appends to partial output gets a warning, and --clean removes
   );
 });
 
-test('--clean is suggested only where it is allowed', async (context) => {
+test('messages about a --makes path do not suggest --clean if the path has no placeholder, which --clean requires', async (context) => {
   const shell = new Shell(context);
   await shell.expect(0, 'run --output a', 'echo {}', ':::', 'x');
   const gather = 'run --from a --gather --output b --makes total --rerun all';

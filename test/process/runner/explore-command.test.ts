@@ -211,7 +211,7 @@ test('children from an execution that times out are still explored', async (t) =
 });
 
 test(
-  'children from an execution killed by a second signal are still kept @gate',
+  'inputs that the executor has already generated are kept when a second signal to the master kills it @gate',
   { skip },
   async (t) => {
     const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
@@ -504,7 +504,7 @@ text=$(cat "$1"); printf changed >"$1"; [ -z "$text" ] || echo "$text" >>"$LOG"
 [ "$text" != E ] || exit 9`;
 
 test(
-  'the sanitizer build runs each kept input once, and a crash stays in the corpus',
+  'the sanitizer build runs each kept input once, and an input that crashes it stays in the corpus',
   { skip },
   async (t) => {
     const job = prepare(
@@ -541,7 +541,7 @@ test(
   },
 );
 
-test('the tasks of a launcher explore as the masters of one run', async (t) => {
+test('explore processes started as tasks of one srun step join the same run as masters', async (t) => {
   const job = prepare(t, 'echo "$(cat "$1")" >>marks; for n in a b; do printf $n >"$2/$n"; done');
   const step = {
     SLURM_JOB_ID: '7',
