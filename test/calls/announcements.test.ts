@@ -51,7 +51,7 @@ const arbitraryMail: fc.Arbitrary<readonly WaitingMail[]> = fc
   )
   .map((all) => all.map((each, index) => mail(index, each)));
 
-test('a master announces only the RPC messages that fit in its state file, and loses none of the rest', () => {
+test('a master announces only the RPC messages that fit in its register, and loses none of the rest', () => {
   fc.assert(
     fc.property(arbitraryMail, fc.integer({ min: -500, max: 6_000 }), (waiting, room) => {
       const choice = chooseAnnouncements(waiting, room);
@@ -259,7 +259,7 @@ test('rereading a message returns the original text even if the first reader mut
   assert.deepEqual(readEnvelope(envelope), { text: '{"values":[1]}' });
 });
 
-test('a record that was parsed with its frame is checked against its schema and its digest', () => {
+test('a message sent inline in a register frame is still checked against its own schema and digest', () => {
   const reasonFor = (record: object): string => {
     const { text, source } = readEnvelope(through(record) as object);
     const opened = parseSealedRecord(text, FRAME, source);

@@ -25,14 +25,15 @@ const isCode = (code: string) => (error: unknown) =>
   error instanceof FlockstepError && error.code === code;
 
 const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
-  'a new journal is empty and begins at life 1; the next one at 2': async (subject) => {
-    for (const life of [1, 2, 3]) {
-      const opened = await new Journal(subject.files()).open(who(life));
-      assert.deepEqual(opened, { life, contents: { lines: [], isCut: false } });
-    }
-  },
+  'a new RPC journal is empty, and its generation number starts at 1 and grows each time it is opened':
+    async (subject) => {
+      for (const life of [1, 2, 3]) {
+        const opened = await new Journal(subject.files()).open(who(life));
+        assert.deepEqual(opened, { life, contents: { lines: [], isCut: false } });
+      }
+    },
 
-  'what was appended is read back in order, over lives and segments': async (subject) => {
+  'appended journal lines are read back in order after each reopening': async (subject) => {
     const first = new Journal(subject.files());
     await first.open(who(1));
     await first.append(['a', 'b']);
@@ -49,7 +50,7 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     assert.deepEqual(all.lines, ['a', 'b', 'c', 'd']);
   },
 
-  'replace keeps the new lines and removes the old files': async (subject) => {
+  'compacting the journal keeps the new lines and removes the old files': async (subject) => {
     const journal = new Journal(subject.files());
     await journal.open(who(1));
     await journal.append(['old']);
@@ -63,7 +64,7 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     assert.deepEqual(contents.lines, ['all', 'x']);
   },
 
-  'appends that are called at once share their syncs, in order': async (subject) => {
+  'concurrent journal appends share their syncs and complete in order': async (subject) => {
     const points: JournalPoint[] = [];
     const journal = new Journal(subject.files(), { onPoint: (point) => points.push(point) });
     await journal.open(who(1));
@@ -87,23 +88,24 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     );
   },
 
-  'a sleeper is told that its life is over, and its lines were there to be read': async (
+  'a stalled writer gets E_EVICTED on appending to a journal that another writer has taken over':
+    async (subject) => {
+      const sleeper = new Journal(subject.files());
+      await sleeper.open(who(1));
+      await sleeper.append(['a']);
+      const successor = new Journal(subject.files());
+      await successor.open(who(2));
+      await successor.replace(['snapshot']);
+      await assert.rejects(sleeper.append(['late']), isCode('E_EVICTED'));
+      await assert.rejects(sleeper.append(['later']), isCode('E_EVICTED'));
+      await successor.append(['b']);
+      const { contents } = await new Journal(subject.files()).open(who(3));
+      assert.deepEqual(contents.lines.slice(-2), ['snapshot', 'b']);
+    },
+
+  'a stalled writer that compacts the journal cannot remove the lines of its successor': async (
     subject,
   ) => {
-    const sleeper = new Journal(subject.files());
-    await sleeper.open(who(1));
-    await sleeper.append(['a']);
-    const successor = new Journal(subject.files());
-    await successor.open(who(2));
-    await successor.replace(['snapshot']);
-    await assert.rejects(sleeper.append(['late']), isCode('E_EVICTED'));
-    await assert.rejects(sleeper.append(['later']), isCode('E_EVICTED'));
-    await successor.append(['b']);
-    const { contents } = await new Journal(subject.files()).open(who(3));
-    assert.deepEqual(contents.lines.slice(-2), ['snapshot', 'b']);
-  },
-
-  'a sleeper that compacts removes nothing of its successor': async (subject) => {
     const sleeper = new Journal(subject.files());
     await sleeper.open(who(1));
     const successor = new Journal(subject.files());
@@ -114,7 +116,9 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     assert.equal(contents.lines.at(-1), 'snapshot');
   },
 
-  'of many that open at once each life has one owner': async (subject) => {
+  'writers that open a journal concurrently never get the same generation number': async (
+    subject,
+  ) => {
     const outcomes = await Promise.allSettled(
       Array.from({ length: 6 }, (_, index) => new Journal(subject.files()).open(who(index))),
     );
@@ -127,7 +131,7 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
       if (outcome.status === 'rejected') assert.ok(isCode('E_EVICTED')(outcome.reason));
   },
 
-  'contents without any life number are refused': async (subject) => {
+  'a journal that has lines but no generation record fails with E_RECORD': async (subject) => {
     const journal = new Journal(subject.files());
     await journal.open(who(1));
     await journal.append(['a']);
@@ -136,14 +140,18 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     await assert.rejects(journal.append(['b']), isCode('E_RECORD'));
   },
 
-  'a life number is above every one that a file name knows': async (subject) => {
+  'a new journal generation number exceeds the numbers in all existing journal file names': async (
+    subject,
+  ) => {
     await new Journal(subject.files()).open(who(1));
     subject.put('7.3.ndjson', 'x\n');
     const opened = await new Journal(subject.files()).open(who(2));
     assert.equal(opened.life, 8);
   },
 
-  'life records stay few, segments of other names are left alone': async (subject) => {
+  'a journal keeps only eight generation records and leaves unrelated files alone': async (
+    subject,
+  ) => {
     subject.put('notes.txt', 'mine');
     subject.put('lives/README', 'mine');
     for (let life = 1; life <= 20; life += 1) {
@@ -160,18 +168,19 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     );
   },
 
-  'a cut tail is told, and no longer counts once a later life has written': async (subject) => {
-    await new Journal(subject.files()).open(who(1));
-    subject.put('1.1.ndjson', 'a\nb\nhal');
-    const journal = new Journal(subject.files());
-    const { contents } = await journal.open(who(2));
-    assert.deepEqual(contents, { lines: ['a', 'b', 'hal'], isCut: true });
-    await journal.append(['c']);
-    const { contents: next } = await new Journal(subject.files()).open(who(3));
-    assert.deepEqual(next, { lines: ['a', 'b', 'c'], isCut: false });
-  },
+  'a truncated last journal line is reported, and is dropped once the next writer has appended':
+    async (subject) => {
+      await new Journal(subject.files()).open(who(1));
+      subject.put('1.1.ndjson', 'a\nb\nhal');
+      const journal = new Journal(subject.files());
+      const { contents } = await journal.open(who(2));
+      assert.deepEqual(contents, { lines: ['a', 'b', 'hal'], isCut: true });
+      await journal.append(['c']);
+      const { contents: next } = await new Journal(subject.files()).open(who(3));
+      assert.deepEqual(next, { lines: ['a', 'b', 'c'], isCut: false });
+    },
 
-  'room behind the last line is no part of it': async (subject) => {
+  'zero padding at the end of a journal file is ignored': async (subject) => {
     await new Journal(subject.files()).open(who(1));
     subject.put('1.1.ndjson', `a\n \nb\n${'\0'.repeat(9)}`);
     subject.put('1.2.ndjson', `c\n \n${'\0'.repeat(9)}`);
@@ -179,33 +188,35 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     assert.deepEqual(contents, { lines: ['a', 'b', 'c'], isCut: false });
   },
 
-  'of a group that a crash has torn nothing counts behind the first missing byte': async (
+  'if a crash tears the last journal write, everything after the first missing byte is ignored':
+    async (subject) => {
+      await new Journal(subject.files()).open(who(1));
+      for (const [text, lines, isCut] of [
+        ['a\n \nb\nhal\0\0\0\0f\nc\n\0\0', ['a', 'b', 'hal'], true],
+        ['a\n \nb\n\0\0\0\nc\n\0\0', ['a', 'b'], false],
+        // Lines that share a sync form a group, and a line with a single space separates groups. Here
+        // the crash has turned that separator itself into zeros.
+        ['a\n\0\0b\nc\n\0\0', ['a'], false],
+        ['a\n ', ['a'], false],
+        ['\0\0\0\0\0\0', [], false],
+      ] as const) {
+        subject.put('1.1.ndjson', text);
+        const { contents } = await new Journal(subject.files()).open(who(2));
+        assert.deepEqual(contents, { lines, isCut }, JSON.stringify(text));
+      }
+    },
+
+  'zero bytes in a synced journal line are returned as corrupt data, not treated as the end of the journal':
+    async (subject) => {
+      await new Journal(subject.files()).open(who(1));
+      subject.put('1.1.ndjson', 'a\nb\0\0\0c\n \nd\n\0\0');
+      const { contents } = await new Journal(subject.files()).open(who(2));
+      assert.deepEqual(contents, { lines: ['a', 'b\0\0\0c', 'd'], isCut: false });
+    },
+
+  'unreadable journal lines are saved in a separate file and are not read again': async (
     subject,
   ) => {
-    await new Journal(subject.files()).open(who(1));
-    for (const [text, lines, isCut] of [
-      ['a\n \nb\nhal\0\0\0\0f\nc\n\0\0', ['a', 'b', 'hal'], true],
-      ['a\n \nb\n\0\0\0\nc\n\0\0', ['a', 'b'], false],
-      // Lines that share a sync form a group, and a line with a single space separates groups. Here
-      // the crash has turned that separator itself into zeros.
-      ['a\n\0\0b\nc\n\0\0', ['a'], false],
-      ['a\n ', ['a'], false],
-      ['\0\0\0\0\0\0', [], false],
-    ] as const) {
-      subject.put('1.1.ndjson', text);
-      const { contents } = await new Journal(subject.files()).open(who(2));
-      assert.deepEqual(contents, { lines, isCut }, JSON.stringify(text));
-    }
-  },
-
-  'zero bytes in what was durable are told as damage': async (subject) => {
-    await new Journal(subject.files()).open(who(1));
-    subject.put('1.1.ndjson', 'a\nb\0\0\0c\n \nd\n\0\0');
-    const { contents } = await new Journal(subject.files()).open(who(2));
-    assert.deepEqual(contents, { lines: ['a', 'b\0\0\0c', 'd'], isCut: false });
-  },
-
-  'lines that could not be read are kept aside': async (subject) => {
     const journal = new Journal(subject.files());
     await journal.open(who(1));
     await journal.setAside(['damaged', 'too']);
@@ -214,7 +225,7 @@ const cases: Record<string, (subject: JournalSubject) => Promise<void>> = {
     assert.deepEqual(contents.lines, []);
   },
 
-  'a closed journal takes nothing': async (subject) => {
+  'writing to a journal that is not open fails with E_STORE': async (subject) => {
     const journal = new Journal(subject.files());
     await assert.rejects(journal.append(['a']), isCode('E_STORE'));
     await journal.open(who(1));

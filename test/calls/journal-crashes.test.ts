@@ -86,7 +86,7 @@ const live = async (
 
 for (const how of ['kill', 'power'] as const)
   for (const point of JOURNAL_POINTS)
-    test(`${how} at ${point}: the journal keeps acknowledged writes and never reuses a generation number`, async () => {
+    test(`the RPC journal keeps acknowledged writes and never reuses a generation number after a crash (${how}) at ${point}`, async () => {
       let stops = 0;
       for (let seed = 0; seed < 8; seed += 1)
         await simulate({ seed: `${point}-${seed}` }, async (world) => {

@@ -68,7 +68,7 @@ test('registers are polled rapidly for a short time after a message', async () =
   assert.deepEqual([gaps[0], Math.round(gaps.at(-2) ?? 0)], [1, HEARTBEAT_MS]);
 });
 
-test('the next poll is delayed by as long as the last write or poll took', async () => {
+test('after a register write or poll, a master waits as long as that operation took before polling again', async () => {
   const { world, waiting, write } = worldOf({ hasCalls: true, lookMs: 3 });
   write(10);
   world.newsAt = 3;

@@ -30,7 +30,9 @@ import {
 } from './mail-subjects.ts';
 
 const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
-  'a small call and its reply travel in the registers and never become files': async (subjects) => {
+  'a small call and its reply are sent inline in the registers and create no files': async (
+    subjects,
+  ) => {
     const { a, b, files } = subjects;
     const name = `${randomSession()}.0.1`;
     assert.equal(await a.mail.post('rank-1', 'call', name, small('call')), 'posted');
@@ -42,75 +44,72 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.deepEqual(files(), []);
   },
 
-  'a large one becomes a file, which goes when it is withdrawn': async (subjects) => {
-    const { a, b, files, ports } = subjects;
-    const name = `${randomSession()}.15.4294967295`;
-    await a.mail.post('rank-1', 'call', name, large('call'));
-    const call = await heard(subjects, b, 'call', name);
-    assert.equal(text(b, call), large('call'));
-    assert.equal(files().length, 1);
-    await b.mail.post('rank-0', 'reply', name, large('reply'));
-    assert.equal(text(a, await heard(subjects, a, 'reply', name)), large('reply'));
-    await a.mail.withdraw('rank-1', 'call', name);
-    await b.mail.withdraw('rank-0', 'reply', name);
-    assert.deepEqual(files(), []);
-    await onMail(
-      a,
-      ports[0]?.clock as never,
-      () => {
-        a.own.beat();
-        b.own.beat();
-        return find(a, 'reply', name) === undefined && find(b, 'call', name) === undefined;
-      },
-      'nothing is announced any more',
-    );
-  },
+  'a large RPC message is sent as a file, which is removed when the sender withdraws the message':
+    async (subjects) => {
+      const { a, b, files, ports } = subjects;
+      const name = `${randomSession()}.15.4294967295`;
+      await a.mail.post('rank-1', 'call', name, large('call'));
+      const call = await heard(subjects, b, 'call', name);
+      assert.equal(text(b, call), large('call'));
+      assert.equal(files().length, 1);
+      await b.mail.post('rank-0', 'reply', name, large('reply'));
+      assert.equal(text(a, await heard(subjects, a, 'reply', name)), large('reply'));
+      await a.mail.withdraw('rank-1', 'call', name);
+      await b.mail.withdraw('rank-0', 'reply', name);
+      assert.deepEqual(files(), []);
+      await onMail(
+        a,
+        ports[0]?.clock as never,
+        () => {
+          a.own.beat();
+          b.own.beat();
+          return find(a, 'reply', name) === undefined && find(b, 'call', name) === undefined;
+        },
+        'nothing is announced any more',
+      );
+    },
 
-  'a reply is announced only as long as its call is, and again when the call comes back': async (
-    subjects,
-  ) => {
-    const { a, b, ports } = subjects;
-    const clock = (ports[0] as MemberPorts).clock;
-    const name = `${randomSession()}.0.1`;
-    await a.mail.post('rank-1', 'call', name, small('call'));
-    await heard(subjects, b, 'call', name);
-    await b.mail.post('rank-0', 'reply', name, small('reply'));
-    await heard(subjects, a, 'reply', name);
-    await a.mail.withdraw('rank-1', 'call', name);
-    await onMail(
-      a,
-      clock,
-      () => {
-        a.own.beat();
-        announcedTo(b);
-        b.own.beat();
-        return find(a, 'reply', name) === undefined;
-      },
-      'the reply stops',
-    );
-    await a.mail.post('rank-1', 'call', name, small('call'));
-    await heard(subjects, b, 'call', name);
-    await heard(subjects, a, 'reply', name);
-  },
+  'a callee stops announcing a reply when the call is withdrawn, and announces it again if the call is resent':
+    async (subjects) => {
+      const { a, b, ports } = subjects;
+      const clock = (ports[0] as MemberPorts).clock;
+      const name = `${randomSession()}.0.1`;
+      await a.mail.post('rank-1', 'call', name, small('call'));
+      await heard(subjects, b, 'call', name);
+      await b.mail.post('rank-0', 'reply', name, small('reply'));
+      await heard(subjects, a, 'reply', name);
+      await a.mail.withdraw('rank-1', 'call', name);
+      await onMail(
+        a,
+        clock,
+        () => {
+          a.own.beat();
+          announcedTo(b);
+          b.own.beat();
+          return find(a, 'reply', name) === undefined;
+        },
+        'the reply stops',
+      );
+      await a.mail.post('rank-1', 'call', name, small('call'));
+      await heard(subjects, b, 'call', name);
+      await heard(subjects, a, 'reply', name);
+    },
 
-  'under a name that is taken: the same bytes are fine, others a conflict': async ({
-    a,
-    b,
-    files,
-  }) => {
-    const name = `${randomSession()}.3.1`;
-    for (const make of [small, large]) {
-      const mark = make === small ? name : `${randomSession()}.3.1`;
-      assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
-      assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
-      assert.equal(await a.mail.post('rank-1', 'call', mark, make('2')), 'conflict');
-      // A reply does not conflict with a call of the same name.
-      assert.equal(await b.mail.post('rank-0', 'reply', mark, make('2')), 'posted');
-    }
-    assert.equal(files().length, 2);
-  },
+  'resending an RPC message under the same name succeeds with identical content and conflicts otherwise':
+    async ({ a, b, files }) => {
+      const name = `${randomSession()}.3.1`;
+      for (const make of [small, large]) {
+        const mark = make === small ? name : `${randomSession()}.3.1`;
+        assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
+        assert.equal(await a.mail.post('rank-1', 'call', mark, make('1')), 'posted');
+        assert.equal(await a.mail.post('rank-1', 'call', mark, make('2')), 'conflict');
+        // A reply does not conflict with a call of the same name.
+        assert.equal(await b.mail.post('rank-0', 'reply', mark, make('2')), 'posted');
+      }
+      assert.equal(files().length, 2);
+    },
 
-  'a lost file is put again with its mail': async (subjects) => {
+  'resending a large call recreates its file if the file was deleted': async (subjects) => {
     const { a, b, ports } = subjects;
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-1', 'call', name, large('call'));
@@ -132,7 +131,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     );
   },
 
-  'a refusal takes the place of the one before it, of the same slot': async (subjects) => {
+  'the refusal of a call replaces the previous refusal for the same RPC slot': async (subjects) => {
     const { a, b, files } = subjects;
     const session = randomSession();
     const [first, second] = [`${session}.2.7`, `${session}.2.8`];
@@ -150,7 +149,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     }
   },
 
-  'what finds no room waits in files, and everything arrives': async (subjects) => {
+  'all calls arrive even if they do not fit in the register at once': async (subjects) => {
     const { a, b, ports } = subjects;
     const session = randomSession();
     const names = Array.from({ length: 48 }, (_, slot) => `${session}.${slot}.1`);
@@ -179,7 +178,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     );
   },
 
-  'two masters full of calls to each other answer all of them': async (subjects) => {
+  'two masters that flood each other with calls reply to all of them': async (subjects) => {
     const { a, b, ports } = subjects;
     const session = randomSession();
     const names = Array.from({ length: 40 }, (_, slot) => `${session}.${slot}.1`);
@@ -214,20 +213,23 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     );
   },
 
-  'too large is told by the size, inside a frame and in a file': async (subjects) => {
-    const { a, b } = subjects;
-    const session = randomSession();
-    for (const [slot, make] of [small, large].entries()) {
-      const name = `${session}.${slot}.1`;
-      await a.mail.post('rank-1', 'call', name, make('x'));
-      const call = await heard(subjects, b, 'call', name);
-      const bytes = Buffer.byteLength(make('x'));
-      assert.deepEqual(b.mail.read(call, bytes - 1), { kind: 'too-large', bytes });
-      assert.equal(b.mail.read(call, bytes).kind, 'text');
-    }
-  },
+  'reading an oversized RPC message reports its size, whether it was sent inline or as a file':
+    async (subjects) => {
+      const { a, b } = subjects;
+      const session = randomSession();
+      for (const [slot, make] of [small, large].entries()) {
+        const name = `${session}.${slot}.1`;
+        await a.mail.post('rank-1', 'call', name, make('x'));
+        const call = await heard(subjects, b, 'call', name);
+        const bytes = Buffer.byteLength(make('x'));
+        assert.deepEqual(b.mail.read(call, bytes - 1), { kind: 'too-large', bytes });
+        assert.equal(b.mail.read(call, bytes).kind, 'text');
+      }
+    },
 
-  'a master that may not act any more posts nothing and hears nothing': async (subjects) => {
+  'a master that may have been dropped can neither send nor receive RPC messages': async (
+    subjects,
+  ) => {
     const { a, b } = subjects;
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-1', 'call', name, small('call'));
@@ -242,7 +244,7 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.equal(announcedTo(a).length, 0);
   },
 
-  'an endpoint calls itself without files or frames': async ({ a, files }) => {
+  'a master can call itself without creating any files': async ({ a, files }) => {
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-0', 'call', name, large('self'));
     const call = find(a, 'call', name);
@@ -256,19 +258,22 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.equal(find(a, 'call', name), undefined);
   },
 
-  'what was set aside is not announced again while its announcement goes on': async (subjects) => {
-    const { a, b, files } = subjects;
-    const session = randomSession();
-    for (const [slot, make] of [small, large].entries()) {
-      const name = `${session}.${slot}.1`;
-      await a.mail.post('rank-1', 'call', name, make('x'));
-      await b.mail.setAside(await heard(subjects, b, 'call', name));
-      assert.equal(find(b, 'call', name), undefined);
-    }
-    assert.equal(files().filter((path) => path.includes('/noise/')).length, 1);
-  },
+  'a quarantined RPC message is not delivered again even though its sender still announces it':
+    async (subjects) => {
+      const { a, b, files } = subjects;
+      const session = randomSession();
+      for (const [slot, make] of [small, large].entries()) {
+        const name = `${session}.${slot}.1`;
+        await a.mail.post('rank-1', 'call', name, make('x'));
+        await b.mail.setAside(await heard(subjects, b, 'call', name));
+        assert.equal(find(b, 'call', name), undefined);
+      }
+      assert.equal(files().filter((path) => path.includes('/noise/')).length, 1);
+    },
 
-  'a process outside the view is heard by listing, and answered in files': async (subjects) => {
+  'a process outside the view can call a master and get its answer through mailbox files': async (
+    subjects,
+  ) => {
     const { a, ports } = subjects;
     const { directory, clock } = ports[1] as MemberPorts;
     const tool = new ListingMail({ epoch: EPOCH, endpoint: 'tool', directory, clock });
@@ -291,7 +296,9 @@ const CASES: Record<string, (subjects: Subjects) => Promise<void>> = {
     assert.deepEqual(subjects.files(), []);
   },
 
-  'closing takes own files away and stops the announcements': async (subjects) => {
+  'closing an RPC endpoint removes its message files and stops announcing its messages': async (
+    subjects,
+  ) => {
     const { a, b, files } = subjects;
     const name = `${randomSession()}.0.1`;
     await a.mail.post('rank-1', 'call', name, large('x'));

@@ -42,36 +42,36 @@ const withoutDamage = (lines: readonly string[]): readonly string[] =>
 
 const mutants: readonly { what: string; broken: Broken; fails: readonly string[] }[] = [
   {
-    what: 'answers before its commit is durable, and loses it',
+    what: 'the server replies without storing the call in its journal',
     broken: withJournal(() => ({ append: async () => undefined })),
     fails: ['RST-RETRY', 'RST-ALIVE', 'RST-UNCACHED', 'RST-FOREIGN'],
   },
   {
-    what: 'a failed write is taken for a good one',
+    what: 'a failed journal write is treated as successful',
     broken: withJournal((journal) => ({
       append: (lines) => journal.append(lines).catch(() => undefined),
     })),
     fails: ['FIL-NOSPACE'],
   },
   {
-    what: 'the table is lost at a restart',
+    what: 'the session table is lost on restart',
     broken: withJournal((journal) => openedWith(journal, () => [])),
     fails: ['RST-RETRY', 'RST-DEAD', 'RST-DOUBLE', 'RST-MASS'],
   },
   {
-    what: 'only kept replies are durable',
+    what: 'calls whose replies are not cached are forgotten on restart',
     broken: withJournal((journal) =>
       openedWith(journal, (lines) => lines.filter((line) => !line.includes('"uncached"'))),
     ),
     fails: ['RST-UNCACHED'],
   },
   {
-    what: 'damaged lines are skipped silently',
+    what: 'corrupt journal lines are skipped silently',
     broken: withJournal((journal) => openedWith(journal, withoutDamage)),
     fails: ['RST-CORRUPT'],
   },
   {
-    what: 'sessions live on although they are to be dead',
+    what: 'sessions survive a restart that should invalidate them',
     broken: (context) => ({
       ...context,
       settings: { ...context.settings, afterRestart: 'reanimate' },
@@ -79,17 +79,17 @@ const mutants: readonly { what: string; broken: Broken; fails: readonly string[]
     fails: ['RST-DEAD'],
   },
   {
-    what: 'says that it has a journal, and has none',
+    what: 'the server is configured as persistent but has no journal',
     broken: (context) => ({ ...context, journal: null }),
     fails: ['RST-RETRY'],
   },
   {
-    what: 'half a file is answered at once',
+    what: 'a half-written call file is answered immediately',
     broken: (context) => ({ ...context, settings: { ...context.settings, growMs: 0 } }),
     fails: ['FIL-TORN'],
   },
   {
-    what: 'a reply replaces whatever stands under its name',
+    what: 'a reply overwrites an existing file with the same name',
     broken: withMail((mail) => ({
       post: async (to, kind, name, text) => {
         const outcome = await mail.post(to, kind, name, text);
@@ -101,7 +101,7 @@ const mutants: readonly { what: string; broken: Broken; fails: readonly string[]
     fails: ['FIL-REPLY-NAME'],
   },
   {
-    what: 'what was announced and is gone is taken for an empty call',
+    what: 'an announced call whose file is missing is treated as an empty call',
     broken: withMail((mail) => ({
       read: (announcement, maxBytes) => {
         const reading = mail.read(announcement, maxBytes);
@@ -111,17 +111,17 @@ const mutants: readonly { what: string; broken: Broken; fails: readonly string[]
     fails: ['FIL-LISTING'],
   },
   {
-    what: 'nothing is ever taken away',
+    what: 'message files are never removed',
     broken: withMail(() => ({ withdraw: async () => undefined })),
     fails: ['BND-FILES', 'FIL-RETURN'],
   },
   {
-    what: 'noise is left where it lies',
+    what: 'invalid files in a mailbox are not quarantined',
     broken: withMail(() => ({ setAside: async () => undefined })),
     fails: ['BND-NOISE', 'FIL-RETURN'],
   },
   {
-    what: 'the last committed line is lost',
+    what: 'the last committed journal line is lost',
     broken: withJournal((journal) => openedWith(journal, (lines) => lines.slice(0, -1))),
     fails: ['BND-BYTES'],
   },

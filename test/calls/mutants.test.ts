@@ -149,7 +149,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['ENV-RPCVERS'],
   },
   {
-    bug: 'a reply among the calls is refused like garbage',
+    bug: 'a reply that arrives as a call is answered as a malformed call instead of being ignored',
     wrapped: {
       admit: (state, arrival, nowMs) => {
         const admission = replier.admit(state, arrival, nowMs);
@@ -166,7 +166,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['ENV-ECHO', 'ENV-XID-OPAQUE', 'ENV-XID-RETRY'],
   },
   {
-    bug: 'a restarted owner ends its old client before the new one is confirmed',
+    bug: 'a restarted caller loses its old client record before the new one is confirmed',
     wrapped: onCall(({ state, call }) => {
       if (!hasStep(call, 'exchange-id')) return;
       const { owner, verifier } = call.steps[0]!.arguments as Partial<ClientRecord>;
@@ -197,7 +197,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['EID-PRINCIPAL'],
   },
   {
-    bug: 'session creation does not advance its slot',
+    bug: 'creating a session does not advance the sequence number for session creation',
     wrapped: onCall(({ state, admit }) => {
       const before = new Map(state.table.clients);
       const admission = admit();
@@ -209,7 +209,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['CSS-REPLAY', 'CSS-REPLAY-FAIL', 'CSS-ATOMIC'],
   },
   {
-    bug: 'DELAY uses up the sequence number of a creation',
+    bug: 'a DELAY reply to session creation consumes its sequence number',
     wrapped: onCall(({ state, call, admit }) => {
       const admission = admit();
       if (state.isDelaying && hasStep(call, 'create-session'))
@@ -221,7 +221,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['CSS-TRANSIENT'],
   },
   {
-    bug: 'any sequence number but the last is new',
+    bug: 'any sequence number except the last one used is accepted as a new request',
     wrapped: inSession(({ header, changeSlot }) =>
       changeSlot(({ sequence }) =>
         sequence === header.sequence ? {} : { sequence: (header.sequence - 1) >>> 0 },
@@ -237,7 +237,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['SEQ-CHECK-ORDER'],
   },
   {
-    bug: '0xFFFFFFFF is followed by 1',
+    bug: 'sequence numbers wrap from 0xFFFFFFFF to 1 instead of 0',
     wrapped: onCall(({ state, call }) => {
       const isRetry = Reflect.get(call.steps[0]!.arguments, 'sequence') === U32_MAX;
       if (isRetry) return;
@@ -248,12 +248,12 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['WRP-SLOT', 'WRP-CSS'],
   },
   {
-    bug: 'only successful replies are kept',
+    bug: 'only successful replies are cached',
     wrapped: keepingOnly(({ results }) => results.every(({ status }) => status === STATUS.OK)),
     fails: ['RTY-FAILED', 'RTY-MULTI'],
   },
   {
-    bug: 'only replies with cacheThis are kept',
+    bug: 'only replies with cacheThis are cached',
     wrapped: keepingOnly(({ cacheThis }) => cacheThis),
     fails: ['RTY-SOLO', 'RTY-UNCACHED'],
   },
@@ -265,7 +265,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['INP-OTHER'],
   },
   {
-    bug: 'the retry of a running request is misordered',
+    bug: 'a retry of a running request is rejected with SEQ_MISORDERED',
     wrapped: inSession(({ running, call, refuse }) =>
       running?.workDigest === call.workDigest ? refuse(STATUS.SEQ_MISORDERED) : undefined,
     ),
@@ -277,7 +277,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['INP-NOT-STUCK'],
   },
   {
-    bug: 'the work of a retry is not compared',
+    bug: 'a retry is not compared with the original request',
     wrapped: inSession(({ header, running, call: { workDigest }, changeSlot }) => {
       if (running !== undefined) Object.assign(running, { workDigest });
       changeSlot(({ sequence }) => (sequence === header.sequence ? { workDigest } : {}));
@@ -285,7 +285,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['FLS-ARGS', 'FLS-PRINCIPAL', 'FLS-RUNNING', 'FLS-WRONG-FILE'],
   },
   {
-    bug: 'the header counts as work',
+    bug: 'a retry that differs only in its header is rejected as a different request',
     wrapped: inSession(({ name, header, entry, refuse }) => {
       const text = JSON.stringify(header);
       const seen = firstHeaders.get(entry) ?? new Map<string, string>();
@@ -305,7 +305,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['LIM-OPS'],
   },
   {
-    bug: 'results are not measured',
+    bug: 'the size limit on results is not enforced',
     wrapped: {
       feed: (state, run, step, outcome) =>
         replier.feed(state, Object.assign(run, { bytes: -Infinity }), step, outcome),
@@ -313,17 +313,17 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['LIM-MIDWAY', 'LIM-EDGE'],
   },
   {
-    bug: 'a low highest slot alone acknowledges a resize',
+    bug: 'a slot table resize counts as acknowledged without checking the resize generation',
     wrapped: finishingAs(({ record }) => ({ acknowledgedGeneration: record.resizeGeneration })),
     fails: ['RSZ-NOT-EARLY'],
   },
   {
-    bug: 'the current generation alone acknowledges a resize',
+    bug: 'a slot table resize counts as acknowledged without checking the highest slot in use',
     wrapped: finishingAs(() => ({ highest: 0 })),
     fails: ['RSZ-NOT-EARLY'],
   },
   {
-    bug: 'a retired slot starts at 1 again',
+    bug: 'a slot removed by a resize restarts at sequence number 1',
     wrapped: {
       finish: (state, run, nowMs) => {
         const answer = replier.finish(state, run, nowMs);
@@ -352,7 +352,7 @@ const MUTANTS: readonly { bug: string; wrapped: Wrapped; fails: readonly string[
     fails: ['LSE-RUNNING'],
   },
   {
-    bug: 'downtime of the replier counts against leases',
+    bug: 'server downtime counts towards the expiry of client leases',
     wrapped: { restarted: (recovered, rules) => replier.restarted(recovered, rules, 0) },
     fails: ['LSE-CLOCK'],
   },

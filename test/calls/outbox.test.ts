@@ -188,7 +188,7 @@ test('after a failed append, no call is sent until the outbox is reopened', asyn
   await world.close();
 });
 
-test('a requester shuts down when another process takes over its outbox', async () => {
+test('an RPC client shuts down when another process takes over its outbox', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();
@@ -204,7 +204,7 @@ test('a requester shuts down when another process takes over its outbox', async 
   await world.close();
 });
 
-test('a restarted requester does not use RPC slots that it had released', async () => {
+test('a restarted RPC client does not use slots that it had released', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();
@@ -228,7 +228,7 @@ test('a restarted requester does not use RPC slots that it had released', async 
   await world.close();
 });
 
-test('finished calls are removed from the mailbox at the next start', async () => {
+test('a restarted RPC client removes the leftover files of calls that had already finished', async () => {
   const world = new MemoryWorld({ outbox: true });
   world.call(work('first'));
   await world.settle();

@@ -31,10 +31,10 @@ const INJECTIONS: Readonly<Record<string, Injection>> = {
   AUTH_ERROR: { kind: 'denied', authentication: 3 },
   'a lost call': { kind: 'lose-call' },
   'a lost reply': { kind: 'lose-reply' },
-  'DELAY on openings': { kind: 'opening', status: STATUS.DELAY },
-  'STALE_CLIENTID on openings': { kind: 'opening', status: STATUS.STALE_CLIENTID },
-  'NOSPC on openings': { kind: 'opening', status: STATUS.NOSPC },
-  'SEQ_MISORDERED on openings': { kind: 'opening', status: STATUS.SEQ_MISORDERED },
+  'DELAY during session setup': { kind: 'opening', status: STATUS.DELAY },
+  'STALE_CLIENTID during session setup': { kind: 'opening', status: STATUS.STALE_CLIENTID },
+  'NOSPC during session setup': { kind: 'opening', status: STATUS.NOSPC },
+  'SEQ_MISORDERED during session setup': { kind: 'opening', status: STATUS.SEQ_MISORDERED },
 };
 
 const CALLS = 24;

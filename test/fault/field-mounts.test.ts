@@ -88,13 +88,13 @@ describe(
     const LIES: readonly Lie[] = [
       ...inLongForm<Lie>([
         'row 1',
-        'are granted to everybody',
+        'are granted to every client at once',
         { locks: 'granted' },
         /(got the lock while another master held it|acquired a lock that is held)/,
       ]),
       ['row 1', 'are never released', { locks: 'kept' }, /contended|locked by another/],
-      ['rows 4 and 5', 'are not there', { locks: 'ENOSYS' }, /ENOSYS/],
-      ['row 3', 'never return', { locks: 'hang' }, /did not return|timed out|no answer/],
+      ['rows 4 and 5', 'are not supported', { locks: 'ENOSYS' }, /ENOSYS/],
+      ['row 3', 'hang', { locks: 'hang' }, /did not return|timed out|no answer/],
     ];
 
     for (const [rows, name, settings, text] of LIES)

@@ -96,7 +96,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     ['every reply of link is lost', 'link lost EEXIST * views/'],
     ['links are refused', 'link fail EPERM * views/'],
     [
-      'links are refused and writes come in halves',
+      'hard links are refused and every write is short',
       'link fail EPERM * views/\nwrite short - * views/',
     ],
   ] as const)
@@ -155,7 +155,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!answer.ok && /sync directory .*views: EIO/.test(answer.message));
   });
 
-  it('completes a write after short writes', async (test) => {
+  it('creating, appending to and rewriting a file store all the data despite short writes', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     const rules = [`write short - * ${root}`];
@@ -168,7 +168,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.match(register, /^frame 2 +\nframe 1 +\n\0\0$/);
   });
 
-  it('detects a partial write when the disk fills', async (test) => {
+  it('a write fails with E_NO_SPACE if the disk fills after only part of the data is written', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     for (const [nth, call] of [

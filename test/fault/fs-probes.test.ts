@@ -109,7 +109,7 @@ describe('local probes under faults', { skip: shimMissing }, () => {
     golden(test, answer.message);
   });
 
-  it('leaves no child process behind when flock hangs', (test) => {
+  it('the file system probes fail and leave no child process behind when flock hangs', (test) => {
     const { answer, stateRoot } = probe(test, ['flock hang - * record.lock'], 1500);
     assert.ok(!answer.ok);
     const listed = spawnSync('pgrep', ['-f', stateRoot], { encoding: 'utf8' });

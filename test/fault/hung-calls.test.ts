@@ -201,22 +201,27 @@ describe('a hung file call', options, () => {
       for (const call of program.calls ?? CALLS) {
         const title = `${name}: ${call} at ${phase}`;
         if (!isLong && !SHORT_FORM.includes(title)) continue;
-        it(title, { timeout: 300_000 }, async (t) => {
-          const cwd = jobDirectory(t);
-          const ended = await hang(t, cwd, program, call, phase);
-          assert.ok(ended !== null || !SHORT_FORM.includes(title), 'the call was made');
-          if (ended === null) return t.diagnostic(`${title}: no such call`);
-          t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
-          const [, path, seconds] =
-            /file system call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(ended.stderr) ??
-            [];
-          // A hung lock process is handled differently: the master replaces it after a separate
-          // timeout.
-          if (program.process !== 'lock-process') assert.ok(path?.startsWith(cwd), ended.stderr);
-          assert.ok(Number(seconds ?? 0) <= DEADLINE_SECONDS + 2, ended.stderr);
-          const [again] = await Promise.all(run(t, cwd, program.commands(2)));
-          program.assertFinished(again as Ended);
-        });
+        it(
+          `a process exits when a file system call hangs, and a rerun finishes the work (${title})`,
+          { timeout: 300_000 },
+          async (t) => {
+            const cwd = jobDirectory(t);
+            const ended = await hang(t, cwd, program, call, phase);
+            assert.ok(ended !== null || !SHORT_FORM.includes(title), 'the call was made');
+            if (ended === null) return t.diagnostic(`${title}: no such call`);
+            t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
+            const [, path, seconds] =
+              /file system call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(
+                ended.stderr,
+              ) ?? [];
+            // A hung lock process is handled differently: the master replaces it after a separate
+            // timeout.
+            if (program.process !== 'lock-process') assert.ok(path?.startsWith(cwd), ended.stderr);
+            assert.ok(Number(seconds ?? 0) <= DEADLINE_SECONDS + 2, ended.stderr);
+            const [again] = await Promise.all(run(t, cwd, program.commands(2)));
+            program.assertFinished(again as Ended);
+          },
+        );
       }
 });
 

@@ -74,7 +74,7 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
     ...inLongForm([{ flock: 'ENOSYS' }, 'auto', 'fcntl'], [{ flock: 'hang' }, 'fcntl', 'fcntl']),
   ];
   for (const [settings, option, kind] of FINISHING)
-    it(`${JSON.stringify(settings)}: a job with --lock ${option} completes using ${kind} locks @gate`, async (test) => {
+    it(`on mounts with the fault ${JSON.stringify(settings)}, a job with --lock ${option} completes using ${kind} locks @gate`, async (test) => {
       const pair = await mountPair(test, settings);
       const { statuses, report } = await runJob(test, pair, ['--lock', option, ...ECHO]);
       assert.deepEqual(
@@ -121,7 +121,7 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
     });
 
   it(
-    'a group without items reports its broken lock @gate',
+    'a parallel program that has no items still gets an error when locking breaks @gate',
     { skip: pythonMissing },
     async (test) => {
       const pair = await mountPair(test);
@@ -174,7 +174,7 @@ describe('lock types across two mounts', { skip: lyingMissing, concurrency: 2 },
     ...inLongForm([{ fcntl: 'local' }, 'flock', 0]),
   ];
   for (const [settings, kind, status] of ADVICE)
-    it(`${JSON.stringify(settings)}: doctor reports the lock type ${kind}`, async (test) => {
+    it(`on mounts with the fault ${JSON.stringify(settings)}, doctor reports ${kind} as the lock type to use`, async (test) => {
       const { a, b } = await mountPair(test, settings);
       const words = ['doctor', '--json', a.point, '--peer-dir', b.point];
       const record: unknown = JSON.parse((await flockstep(test, words).ended).stdout);

@@ -98,7 +98,7 @@ describe('a lock process', () => {
     await again.close();
   });
 
-  it('a stalled lock process that recovers handles the requests waiting for its replacement', async (test) => {
+  it('if a stalled lock process recovers before its replacement has started, it handles the waiting requests', async (test) => {
     const { root, locks } = fixtureOf(test);
     const held = await open(locks, 'a.lock');
     const pid = onlyPid(locks);

@@ -120,7 +120,7 @@ const SHORT_FORM: ReadonlySet<FaultPoint> = new Set([
 describe('the crash sweep', { skip: !isTraceable() && 'strace traces nothing here' }, () => {
   for (const { fault, job, loss, more, noticed } of CASES)
     it(
-      `the crash tests detect the injected bug ${fault}`,
+      `simulating crashes at the file operations of a job exposes the injected durability bug ${fault}`,
       { skip: !SHORT_FORM.has(fault) && skipUnlessLong },
       () => {
         const args = ['--job', job, '--loss', loss, '--until-failure', ...more];

@@ -89,7 +89,7 @@ describe(
   { skip: !isTraceable() && 'strace traces nothing here' },
   () => {
     for (const job of jobsTried)
-      it(`job ${job.name} loses no results after a crash at any file operation @mutants-${job.name}`, async () => {
+      it(`a crash at any file operation loses no results of the sample job "${job.name}" @mutants-${job.name}`, async () => {
         const recording = await recordJob(job);
         const stored = STORED_CRASHES[job.name];
         const isSampled = isLong || stored === undefined;
@@ -146,7 +146,7 @@ describe(
   { skip: isTraceable() ? shimMissing() : 'strace traces nothing here' },
   () => {
     for (const [name, failingSync] of failingSyncs)
-      it(`job ${name} loses nothing after a failed sync of step ${failingSync} @mutants-${name}`, async () => {
+      it(`a crash after a failed sync (${failingSync}) loses no results of the sample job "${name}" @mutants-${name}`, async () => {
         const job = jobs.find((each) => each.name === name);
         assert.ok(job !== undefined);
         const recording = await recordJob(job, { failingSync });

@@ -105,13 +105,13 @@ const FILES: readonly FileBreak[] = [
   })),
   ...[3, ...inLongForm(2)].map((masters) => ({
     ...QUIET,
-    name: 'coordination directory replaced by a copy, unnoticed by work',
+    name: 'coordination directory replaced by a copy while the job is quiet',
     masters,
     strike: (job: Job) => replaceDirectory(job, job.dir),
     text: ROOT,
   })),
   {
-    name: 'state root of the epoch replaced by a copy',
+    name: 'state directory of the job replaced by a copy',
     masters: 2,
     strike: (job) => replaceDirectory(job, job.state('')),
     text: /cluster lock root (identity changed|cannot be opened)/,
@@ -184,7 +184,7 @@ const MORE_MOUNTS: readonly FileBreak[] = [
   },
   {
     ...QUIET,
-    name: 'another directory mounted over the coordination directory, unnoticed by work',
+    name: 'another directory mounted over the coordination directory while the job is quiet',
     masters: 3,
     strike: (job) => bindOther(job, job.dir),
     text: HIDDEN_ROOT,

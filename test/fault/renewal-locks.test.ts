@@ -33,20 +33,20 @@ interface Fault {
 
 const FAULTS: readonly Fault[] = [
   {
-    name: 'one client is granted every try @gate',
+    name: 'every lock attempt succeeds on one client @gate',
     masters: 2,
     rule: `flock grant - * ${LOCK}`,
     ranks: [1],
     text: GRANTED_TWICE,
   },
   ...inLongForm({
-    name: 'one lock for each client',
+    name: 'each client can hold only one lock at a time',
     masters: 2,
     rule: `flock single - * ${LOCK}`,
     text: ONE_LOCK_PER_CLIENT,
   }),
   ...inLongForm({
-    name: 'a release that never arrives',
+    name: 'unlocking has no effect',
     masters: 2,
     rule: `close grant - * ${LOCK}\nunlock grant - * ${LOCK}`,
     ranks: [1],

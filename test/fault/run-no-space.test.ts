@@ -137,8 +137,8 @@ test('a master that times out waiting for peers on a nearly full disk reports E_
 });
 
 for (const [what, options] of [
-  ['not a byte', 'size=256k'],
-  ['not an inode', 'size=4m,nr_inodes=24'],
+  ['no disk space', 'size=256k'],
+  ['no inode', 'size=4m,nr_inodes=24'],
 ] as const)
   test(`a run fails with E_NO_SPACE if ${what} is left at startup, and succeeds once there is space`, async (t) => {
     const small = smallWorld(t, options, ['cat', '{}']);

@@ -94,7 +94,7 @@ describe('crashes during a view change', { skip: shimMissing, concurrency: 4 }, 
       );
   else
     test(
-      `P-170: the survivors form a new view when its proposer dies during each of: ${KINDS.join(', ')}`,
+      `P-170: the survivors form a new view when its proposer dies during each kind of view change: ${KINDS.join(', ')}`,
       eachOnce,
     );
 });

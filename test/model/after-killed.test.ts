@@ -11,7 +11,7 @@ const DEPTH = 3;
 const ITEMS = 2 ** (DEPTH + 1) - 1;
 
 for (const run of ['test', 'another'])
-  test(`P-19: run ${run} waits for dead masters to expire even if the TTL exceeds its join timeout`, () =>
+  test(`P-19: a new run named "${run}" waits for the killed masters of the previous run to expire, even if the TTL exceeds its join timeout`, () =>
     simulate({ seed: 7, clients: 2 }, async (world) => {
       world.files.put('input/1', Buffer.from('1'));
       const plan = {

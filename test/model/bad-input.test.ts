@@ -195,7 +195,7 @@ test('the empty register of a dead master blocks no other master', () =>
 for (const [what, rank, damage] of [
   ['another file', 0, () => Buffer.alloc(9000, 'x')],
   ['a directory', 1, null],
-  ['too large a file', 1, largerThan(REGISTER_BOUND)],
+  ['an oversized file', 1, largerThan(REGISTER_BOUND)],
 ] as const)
   test(`every master reports the path of an active register that was replaced by ${what} @mutants`, () =>
     withJob(async (job, { files }) => {
@@ -236,8 +236,8 @@ for (const [what, first, second, cause] of [
     { size: 3, joinTimeoutMs: 3_600_000 },
     /2 of 3 masters of run test have started|gave up/,
   ],
-  ['were told different sizes', {}, { size: 3 }, /--size [23]|gave up/],
-  ['were told different options', {}, { maxAttempts: 7 }, /different options|gave up/],
+  ['were started with different --size values', {}, { size: 3 }, /--size [23]|gave up/],
+  ['were started with different options', {}, { maxAttempts: 7 }, /different options|gave up/],
 ] as const)
   test(`masters that ${what} all report the mismatch and do not block the next run @mutants`, () =>
     withJob(async (job) => {

@@ -121,7 +121,7 @@ test('brief scheduler errors never leave more batch jobs queued than requested, 
     await assertRecovers(batch, world);
   }));
 
-test('no node is lost when the scheduler is down for a minute or a resume races with a departing master', () =>
+test('a submitted job regains all its requested nodes after a one-minute scheduler outage or a resume that races with a pause', () =>
   forSeeds(SEEDS, async (batch, world) => {
     // Any command would replace a lost node, so count the nodes before running the next one.
     const hasAllNodes = async (): Promise<void> => {
@@ -181,10 +181,10 @@ test('reducing the node count keeps running batch jobs first, and pausing remove
   }));
 
 for (const [name, weather] of Object.entries({
-  'never gets a submission': { ...CALM, isDeaf: true },
+  'never receives them': { ...CALM, isDeaf: true },
   'forgets every batch job': { ...CALM, forgetting: 1 },
   'forgets every batch job, and often does not answer': { ...CALM, forgetting: 1, failing: 0.5 },
-  'shows no batch job': { ...CALM, emptying: 1, emptyMs: 1e9, failing: 0.5 },
+  'never lists any batch jobs': { ...CALM, emptying: 1, emptyMs: 1e9, failing: 0.5 },
 }))
   test(`submission attempts are bounded if the batch system ${name}`, () =>
     forSeeds(SEEDS / 4, async (batch, world) => {
@@ -208,7 +208,7 @@ test("work continues past the time limit when the scheduler's job limit equals t
     await world.until(() => batch.starts > 3, 3 * WORK_MS, 'a third round');
   }));
 
-test('a node that is denied access to the scheduler is released immediately', () =>
+test('a batch job ends instead of holding its node if the scheduler refuses commands from compute nodes', () =>
   forSeeds(1, async (batch, world) => {
     Object.assign(batch, { allowsRequeue: false, startsAtOnce: true, deniesNodes: true });
     await submitLine(batch);

@@ -185,7 +185,7 @@ test('P-195: a large host claims the items that a small host has no workers for'
     },
   ));
 
-test('P-194: while the lock is unproved, no commands start after a failure that may reach --max-failures', () => {
+test('P-194: while a lock proof is pending, a master stops starting commands once its uncommitted failures could reach --max-failures', () => {
   let exitStatus = 0;
   const options = { ...RENEWING, maxAttempts: 1, maxFailures: { count: 1 } };
   const plan = { items: 120, workers: [2, 2], options, execution: () => ({ exitStatus }) };

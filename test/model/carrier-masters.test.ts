@@ -159,7 +159,7 @@ test('each register write mode can be forced', async () => {
 });
 
 for (const isQuick of [false, true])
-  test(`P-15 a master uses both write modes before peers can discover it, if its reads ${isQuick ? 'come from a cache' : 'reach a server'}`, async () => {
+  test(`P-15 a new master writes its register both in place and under fresh names before peers can discover it, when its reads ${isQuick ? 'come from a cache' : 'reach a server'}`, async () => {
     await simulate({ seed: 31, clients: 2, synthetic: false }, async (world) => {
       world.files.put('input/only', Buffer.from('the only item'));
       const shown: unknown[] = [];

@@ -75,7 +75,7 @@ const atMost = (waited: Promise<unknown>): Promise<unknown> =>
 const DELAYS: Readonly<Record<string, Delay>> = {
   'a sleep': (cluster) => atMost(cluster.sleep(LONG_MS)),
   'a deadline': (_, other) => atMost(other.communicator().receive({}, { deadlineMs: LONG_MS })),
-  'a signal': (_, other) =>
+  'an abort signal': (_, other) =>
     assert.rejects(other.communicator().receive({}, { signal: AbortSignal.timeout(REAL_MS) })),
 };
 

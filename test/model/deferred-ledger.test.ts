@@ -83,7 +83,7 @@ test('P-320: a group creates no ledger shards until a joiner brings inputs', () 
     assert.deepEqual(await finish([survivor, await cluster.add()]), ['a']);
   }));
 
-test('P-321: members of a fixed-size group that publish concurrently open the ledger only once', () =>
+test('P-321: members of a fixed-size group that publish their first items concurrently create the ledger only once', () =>
   withGroup(
     { masters: 3, join: false, options: { failFast: true } },
     async ({ members }, world) => {
@@ -103,7 +103,7 @@ test('P-321: publishing the first item makes the owner of every shard write its 
     assert.equal(ledgerPaths(world).filter((path) => path.endsWith('/1.json')).length, SHARDS);
   }));
 
-test('P-320: a stale listing does not recreate compacted ledger files, and a ledger missing one shard still exists @mutants', () =>
+test('P-320: a master with a stale directory listing does not recreate compacted ledger files, and a ledger that lacks one shard is not treated as absent @mutants', () =>
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
@@ -142,7 +142,7 @@ test('P-320: a ledger that has lost all its shards is not mistaken for one that 
     assert.equal(await lacksLedger(ports.directory, await readJob(ports, epoch)), false);
   }));
 
-test('P-321: a ledger opened in one view is not considered open in earlier views @mutants', () =>
+test('P-321: a ledger that a group creates for its first item counts as existing only from that view onwards @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 0).publish({ content: 'a' });
     await cluster.sleep(1_000);
@@ -234,7 +234,7 @@ const strikeAt = async (
 
 for (const [name, fault] of Object.entries(FAULTS))
   for (const rank of [0, 1])
-    test(`P-321: the group recovers if rank ${rank} ${name} at any step of opening the ledger${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
+    test(`P-321: the group recovers if rank ${rank} ${name} at any step of creating the ledger for its first item${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
       let point = (2 * rank) % STRIDE;
       while (await strikeAt(fault, rank, point)) point += STRIDE;
       assert.ok(point > 3 * SHARDS, 'the sweep has passed the creation of the shards');

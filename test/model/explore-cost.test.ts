@@ -118,7 +118,7 @@ const costOf = (size: number, discarded: number): Promise<Kinds> =>
 
 const totalOf = (kinds: Kinds): number => [...kinds.values()].reduce((sum, count) => sum + count);
 
-test('file operations per execution do not depend on discarded children and grow slowly with the master count', async (t) => {
+test('in an exploration, the number of file operations per execution barely grows with discarded children, and grows slowly with more masters', async (t) => {
   const [two, discarding, eight] = [await costOf(2, 0), await costOf(2, 10), await costOf(8, 0)];
   for (const kinds of [two, discarding, eight])
     t.diagnostic([...kinds].map(([kind, count]) => `${kind} ${count.toFixed(1)}`).join(', '));

@@ -187,7 +187,7 @@ test('a stop interrupts seed measurement immediately, and the next run measures 
   }));
 
 for (const size of [1, 2])
-  test(`a crashing seed is reported before any execution, however slow the target is: ${size}`, () =>
+  test(`a crashing seed is reported before any execution, however slow the target is (masters: ${size})`, () =>
     simulate({ seed: size, clients: size }, async (world) => {
       const campaign = new Campaign(world, 16 * size);
       campaign.measureMs = () => 4_500;

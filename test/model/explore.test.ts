@@ -410,7 +410,7 @@ const SHORT_RUN = { ...LONG, size: 1, maxTime: { ms: 12_000, why: '--max-time' }
 
 const STOPS: Readonly<Record<string, (master: Started) => void>> = {
   'a stop': ({ now }) => now.abort(),
-  'a master that leaves': ({ leave, now }) => {
+  'the departure of its master': ({ leave, now }) => {
     leave.abort();
     now.abort();
   },
@@ -437,8 +437,12 @@ for (const [name, stop] of Object.entries(STOPS))
   });
 
 for (const { name, measuringMs, done } of [
-  { name: 'is done at last', measuringMs: 100, done: [0, 0, 1] },
-  { name: 'stays open if its children are too slow', measuringMs: 60_000, done: [0, 0, 0] },
+  { name: 'is eventually done', measuringMs: 100, done: [0, 0, 1] },
+  {
+    name: 'stays unfinished if measuring its children takes too long',
+    measuringMs: 60_000,
+    done: [0, 0, 0],
+  },
 ])
   test(`P-169: an input that outlasts every run's time limit is never marked failed, and ${name}`, () =>
     simulate({ seed: 1 }, async (world) => {

@@ -141,7 +141,7 @@ const PAIRS_OF_TURNS = [
 ];
 
 for (const [index, kind] of KINDS.entries())
-  test(`no master exits when ${kind.name} fail briefly, regardless of the errno`, async () => {
+  test(`no master exits when its file operations fail briefly, regardless of the errno (affected: ${kind.name})`, async () => {
     for (const [turn, errno] of ERRNOS.entries()) {
       if (!isLong && !PAIRS_OF_TURNS[index % PAIRS_OF_TURNS.length]?.includes(turn)) continue;
       const client = kind.isOfRoot === true ? 0 : (index + turn) % 2;
@@ -160,7 +160,7 @@ for (const [index, kind] of KINDS.entries())
 
 for (const [index, kind] of KINDS.filter(({ isMomentary }) => isMomentary !== true).entries())
   for (const client of isLong ? [0, 1] : [kind.isOfRoot === true ? 0 : index % 2])
-    test(`the other masters complete the job when ${kind.name} of ${client === 0 ? 'root' : 'a peer'} fail permanently`, async () => {
+    test(`the other masters complete the job when file operations fail permanently on ${client === 0 ? 'root' : 'a peer'} (affected: ${kind.name})`, async () => {
       const errors = rulesOf(kind, { errno: 'EIO', client, effect: 'before' });
       const { outcomes, texts } = await run(errors, `${kind.name} ${client}`);
       const [struck, other] = client === 0 ? outcomes : [outcomes[1], outcomes[0]];

@@ -258,7 +258,7 @@ test('the result listing matches a full ledger replay, whether its cache is fres
   assert.ok(fromStored >= SEEDS, `${fromStored} answers came from a stored listing`);
 });
 
-test('a poll reads each new transaction once, and nothing older', async () => {
+test('a process that follows the ledger reads each new transaction once and never rereads older ones', async () => {
   const history = await begin(7);
   const consumer = new Consumer(history);
   for (let step = 0; step < STEPS; step++) await history.step();

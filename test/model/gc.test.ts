@@ -274,13 +274,13 @@ const EPOCH = /^epochs\/\w+$/;
 const STEPS = {
   'the epoch': EPOCH,
   'its removal': /retired/,
-  'a stage': /-stage/,
+  'a staging directory': /-stage/,
   'a register': /registers/,
 };
 
 for (const [step, part] of Object.entries(STEPS))
   test(
-    `P-142: a gc --retire that stalls at ${step} does not affect the next job`,
+    `P-142: a gc --retire that stalls while deleting a job does not affect the next job (stalled at ${step})`,
     inWorld(2, async (world) => {
       await killWhileRunning(world);
       const [old] = shared(world, layout.epochs);
@@ -445,7 +445,7 @@ for (const [part, isKept] of [
   [/^requests\//, true],
   [/^views\//, false],
 ] as const)
-  test(`P-142: if gc --retire stalls before ${part.source}, a new request ${isKept ? 'keeps the job' : 'is refused'}`, () =>
+  test(`P-142: if gc --retire stalls before changing a path that matches ${part.source}, a new retry request ${isKept ? 'prevents the removal of the job' : 'is refused'}`, () =>
     simulate({ seed: 1, clients: CLIENTS }, async (world) => {
       world.files.put('input/a', Buffer.from('a'));
       await assertEnds(startJoiner(world), 0);

@@ -57,7 +57,7 @@ const everyOther = (): SimulatedCommand => {
   return () => ({ stdout: 'said', durationMs: 15, exitStatus: begun++ % 2 });
 };
 
-test('15 ms items average at least ten per transaction, even when half of them fail', async () => {
+test('items that take 15 ms are committed in batches averaging at least ten per ledger transaction, even when half of them fail', async () => {
   const { transactions, failed } = await count(1, {}, everyOther);
   assert.equal(failed, ITEMS / 2);
   assert.ok(transactions > 0 && transactions <= ITEMS / 10, `${transactions} transactions`);

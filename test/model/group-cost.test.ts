@@ -59,7 +59,7 @@ const startPair = async (t: TestContext) => {
 };
 
 const OPERATIONS: Record<string, (root: TestMember, other: TestMember) => Promise<unknown>> = {
-  'an allreduce of two': (...members) =>
+  'an allreduce between two members': (...members) =>
     Promise.all(members.map((member) => member.allreduce(1, (a: number, b: number) => a + b))),
   'a call': (_, other) => other.call(0, 'echo', {}),
 };

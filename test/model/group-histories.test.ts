@@ -55,7 +55,7 @@ for (const seed of SEEDS) {
   const scenario = drawScenario(seed);
   const isSplit = scenario.blows.some(({ kind }) => kind === 'kill-after-first-answer');
   const what = `${scenario.style}${isSplit ? ' with a split outcome' : ''}`;
-  test(`seed ${seed}: a group running a random program (${what}) satisfies the four group guarantees @mutants`, () =>
+  test(`seed ${seed}: a group running a random program (${what}) keeps the guarantees for collectives, messages and calls while members die, stall, join and leave @mutants`, () =>
     checkScenario(seed));
 }
 
@@ -70,7 +70,7 @@ for (const seed of seedsFromFirst(SEED_COUNT || PROGRAMS.length)) {
 }
 
 if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
-  test('the random group histories cover every expected case', async (context) => {
+  test('the randomly generated group programs and faults together exercise every expected scenario', async (context) => {
     assert.ok('barrier' in counts, 'the histories have been counted');
     const hasFewRefusals = (): boolean => refusedMounts <= triedSeeds.size / 20;
     // Any timing change in flockstep changes the history that a seed produces, so search for new
@@ -88,7 +88,7 @@ if (SEED_COUNT === 0 || SEED_COUNT >= PROGRAMS.length)
     assert.deepEqual(missingCases(), []);
   });
 
-test('the same seed always produces the same group history', async () => {
+test('simulating a random group program twice with the same seed produces the same events', async () => {
   const scenario = drawScenario(FIRST_SEED);
   assert.deepEqual(await runScenario(scenario), await runScenario(scenario));
   const draw = drawProgram(FIRST_SEED);

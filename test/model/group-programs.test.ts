@@ -116,7 +116,7 @@ test('P-301: a wildcard receive keeps waiting among idle members if no departed 
   await assert.rejects(root.receive({}, { deadlineMs: 30_000 }), failure('deadline'));
 });
 
-test('P-301: a polling member counts as idle only after it has replied to its task', async (context) => {
+test('P-301: after one worker leaves, a wildcard receive keeps waiting for a worker that polls for messages, but fails once that worker has replied', async (context) => {
   const { cluster, a, b, c } = await start(context, 3);
   const [root, worker] = [a.communicator(), c.communicator()];
   await Promise.all([1, 2].map((rank) => root.send(rank, 0, 'a task')));
@@ -192,7 +192,7 @@ test('receive rejects a malformed filter and accepts a probe result as a filter'
   assert.equal((await world.receive((await world.probe()) ?? {})).data, 'own');
 });
 
-test('a probe fails if its sender is recovering or lost', async (context) => {
+test('probing for a message fails if the expected sender is in recover() or has died', async (context) => {
   const { cluster, a, b } = await start(context, 3);
   const world = a.communicator();
   b.recover().catch(() => undefined);
@@ -305,7 +305,7 @@ test('P-302: a finishing program removes the state files of members that died be
   assert.deepEqual([stateFiles(a).length, stateFiles(b).length], [0, 1]);
 });
 
-test('P-302: a polling member is recorded as computing, along with the member it is polling for', async (context) => {
+test('P-302: the state file of a member that polls for a message shows it as computing and names the expected sender', async (context) => {
   const { cluster, a, b, stateOf } = await start(context, 2);
   for (let turn = 0; turn < 10; turn += 1) {
     await a.communicator().probe({ from: 1 });

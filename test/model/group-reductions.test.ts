@@ -34,7 +34,7 @@ const start = async (t: TestContext) => {
   return { cluster, all, checkIntact };
 };
 
-test('rank 0 reads all values and reduces them in rank order, and the others read its result', async (t) => {
+test('in allreduce, rank 0 reads all values and reduces them in rank order, and the others read its result', async (t) => {
   const { all, checkIntact } = await start(t);
   const { mock } = t.mock.method(Transfer.prototype, 'read');
   const results = await all((member) =>
@@ -85,8 +85,8 @@ test('a reducer that calls Math.random gives each member a different result', as
 });
 
 const UNTRAVELLED: Record<string, () => unknown> = {
-  'cannot travel': () => ({ method: Math.abs }),
-  'would arrive as another value': () => Object.assign(Object.create(null) as object, { a: 1 }),
+  'cannot be serialized': () => ({ method: Math.abs }),
+  'serialization would alter': () => Object.assign(Object.create(null) as object, { a: 1 }),
   'is undefined': () => undefined,
 };
 

@@ -84,7 +84,7 @@ test('P-260: a departing member keeps serving calls while it still holds an item
   );
 });
 
-test('a joiner can publish while it is still reading the ledger', async (context) => {
+test('a joiner can publish new items while it is still reading the ledger', async (context) => {
   const cluster = await startCluster({ masters: 1, clients: 2, join: true });
   context.after(() => cluster.close());
   const publish = (member: TestMember, batch: number) =>

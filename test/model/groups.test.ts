@@ -124,7 +124,7 @@ test('every group operation delivers large values and leaves no files behind', a
   assert.deepEqual(valueFiles(), []);
 });
 
-test('a value is copied when it is passed, so the program may change it at once', async (context) => {
+test('a group operation copies the value passed to it, so the program may modify the value immediately', async (context) => {
   const { a } = await start(context, 1);
   const numbers = new Float64Array(9_000);
   const exchanged = a.exchange<Float64Array>(numbers);
@@ -177,7 +177,7 @@ test('a communicator keeps its ranks and messages when others leave', async (con
   assert.equal((await fromLast).data, 'again');
 });
 
-test('recovery fails receives from a recovering member and keeps earlier messages on the old communicator @mutants', async (context) => {
+test('a receive fails when its sender calls recover(), and messages sent before the recovery stay on the old communicator @mutants', async (context) => {
   const { a, b, c, d } = await start(context, 4);
   const [middle, last] = [c.communicator(), d.communicator()];
   await last.send(2, 0, 'border of the failed round');

@@ -83,7 +83,7 @@ const tell = ({ kinds, total }: Cost): string =>
     .join(', ')}`;
 
 for (const feedback of [false, true])
-  test(`an item${feedback ? ' that leaves others' : ''} costs only a few file operations, regardless of the number of masters`, async (context) => {
+  test(`an item${feedback ? ' that generates new items' : ''} costs only a few file operations, regardless of the number of masters`, async (context) => {
     for (const size of isLong ? [2, 8, 16] : [2, feedback ? 8 : 16]) {
       const cost = await costOf(size, feedback);
       context.diagnostic(`${size} masters: ${tell(cost)}`);

@@ -57,7 +57,7 @@ test('iterate with compareCode: false resumes the latest computation, not a long
     assert.equal(await rerun(trial, addC, 3, { compareCode: false }), 'bcc');
   }));
 
-test('iterate resumes a restarted computation that has overtaken the old one, and prints a notice', () =>
+test('iterate with compareCode: false resumes the rounds of an edited step function if they outnumber those of the original, and prints a notice', () =>
   withTrial({ masters: 1 }, async (trial) => {
     await rerun(trial, addA, 1);
     await rerun(trial, addB, 2);

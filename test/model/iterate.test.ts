@@ -158,16 +158,16 @@ test('a round is not stored if a member throws after its last collective @mutant
   }));
 
 for (const [what, onStep, message] of [
-  ['collectives that differ', (it: Cluster) => it.rank === 1 && it.barrier(), /began barrier/],
-  ['recover', (it: Cluster) => it.recover(), /iterate recovers automatically/],
-  ['a map', (it: Cluster) => it.map([1], String), /cannot be called during iterate/],
   [
-    'an inner iterate',
-    (it: Cluster) => it.iterate(0, () => 1, { until: Boolean }),
-    /already running/,
+    'different collectives on different members',
+    (it: Cluster) => it.rank === 1 && it.barrier(),
+    /began barrier/,
   ],
+  ['recover', (it: Cluster) => it.recover(), /iterate recovers automatically/],
+  ['map', (it: Cluster) => it.map([1], String), /cannot be called during iterate/],
+  ['iterate again', (it: Cluster) => it.iterate(0, () => 1, { until: Boolean }), /already running/],
 ] as const)
-  test(`an iterate step with ${what} fails and is not retried`, () =>
+  test(`an iterate step that calls ${what} fails and is not retried`, () =>
     withTrial({ masters: 2 }, async (trial) => {
       trial.onStep = onStep;
       for (const outcome of await trial.runAll()) assert.match(errorOf(outcome).message, message);

@@ -19,7 +19,7 @@ const ITEMS = 2 ** (DEPTH + 1) - 1;
  * and readers must wait for that file.
  */
 const AT_ONCE = NO_FAULTS.visibility.rewrites;
-const KINDS = { 'words all': LATE, 'names alone': AT_ONCE };
+const KINDS = { 'new files and rewrites': LATE, 'only new files': AT_ONCE };
 
 const makeLate = (world: SimulatedWorld, rewrites: typeof LATE): void => {
   const visibility = { names: LATE, removals: LATE, rewrites, contents: rewrites };

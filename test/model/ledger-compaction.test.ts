@@ -270,9 +270,12 @@ class Course {
 }
 
 const worlds: [string, Partial<Faults>][] = [
-  ['honest', {}],
-  ['locks that everybody gets', { lyingLock: 1 }],
-  ['lost replies and late names', { lyingLock: 0.5, lostReply: 0.3, late: 0.5, lateTurns: 60 }],
+  ['no faults', {}],
+  ['locks that are granted to every master at once', { lyingLock: 1 }],
+  [
+    'lost replies and new files that become visible late',
+    { lyingLock: 0.5, lostReply: 0.3, late: 0.5, lateTurns: 60 },
+  ],
 ];
 
 for (const [name, faults] of worlds)

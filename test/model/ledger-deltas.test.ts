@@ -221,7 +221,7 @@ test('a ledger delta file is ignored if its last transaction was removed or repl
   assert.equal(await size(), 2);
 });
 
-test('an import writes one cached ledger image, which is ignored if it is corrupt or does not match the log', async () => {
+test('adding inputs leaves one cached copy of the ledger state, which readers ignore if it is corrupt or does not match the transactions', async () => {
   const world = new World(1);
   const ledger = world.ledger({ incarnation: incarnationOf(1), shards: 1, packedItemsMin: 0 });
   await ledger.recover();
@@ -248,7 +248,7 @@ test('an import writes one cached ledger image, which is ignored if it is corrup
   assert.deepEqual(await found(), { items: 1, replayed: 2 });
 });
 
-test('a master starts from the cached ledger image and rewrites it only after many unchanged runs', async () => {
+test('a master starts from the cached copy of the ledger state, and rewrites it only after many runs that change little', async () => {
   const world = new World(1);
   const items = Array.from({ length: 200 }, (_, index) => newItem(index));
   const run = async (view: number): Promise<number> => {

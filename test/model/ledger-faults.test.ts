@@ -205,10 +205,10 @@ const storm = async (seed: number, faults: Partial<Faults>): Promise<Storm> => {
 };
 
 const worlds: [string, Partial<Faults>][] = [
-  ['honest', {}],
-  ['locks that everybody gets', { lyingLock: 1 }],
+  ['no file system faults', {}],
+  ['locks that are granted to every master at once', { lyingLock: 1 }],
   ['lost and failed replies', { lyingLock: 0.5, lostReply: 0.3, failedReply: 0.01 }],
-  ['names that show late', { lyingLock: 0.5, late: 0.7, lateTurns: 60 }],
+  ['new files that become visible late', { lyingLock: 0.5, late: 0.7, lateTurns: 60 }],
 ];
 
 for (const [name, faults] of worlds)

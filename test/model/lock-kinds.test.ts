@@ -137,8 +137,8 @@ test('P-104: --lock auto uses flock when it works', () =>
   inWorld([], async (world) => expectDone(await found(world, 'auto', 'auto'), 'flock')));
 
 for (const [name, mode] of [
-  ['local', 'client-local'],
-  ['missing', { errno: 'ENOSYS' }],
+  ['host-local', 'client-local'],
+  ['unsupported', { errno: 'ENOSYS' }],
 ] as const) {
   test(`P-104: --lock auto falls back to fcntl when flock is ${name}`, () =>
     inWorld([{ mode, kinds: ['flock'] }], async (world) =>

@@ -37,7 +37,7 @@ const run = (isRemoved: (start: number) => boolean) =>
     return { statuses, names, starts: [...starts.values()] };
   });
 
-test('P-76: an attempt whose staging directory was removed is neither published nor counted', async () => {
+test('P-76: an attempt whose staging directory was removed is not published and does not count towards the attempt limit', async () => {
   assert.deepEqual(await run((start) => start === 1), {
     statuses: [0, 0],
     names: Array(ITEMS).fill('whole'),

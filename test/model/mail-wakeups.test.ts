@@ -10,7 +10,7 @@ import { DirectoryWakeup } from '../../src/host/fs/registers/wakeup.ts';
 import { JobInView } from '../../src/runner/master/view-work.ts';
 import { startCluster } from '../../src/testing/index.ts';
 
-test('P-188: during calls, the main loop runs about ten times a second', async (t) => {
+test('P-188: a stream of RPC calls wakes the main loop of a master only about ten times a second, not once per call', async (t) => {
   const cluster = await startCluster({
     masters: 2,
     clients: 1,

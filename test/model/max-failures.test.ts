@@ -70,22 +70,22 @@ const RETRIES_LAST = { shards: 1 };
 /** Broken jobs, each with the maximum number of items that may start before it stops. */
 const BROKEN: Readonly<Record<string, readonly [Job, number]>> = {
   'a broken command': [{}, 14],
-  'a broken command that is slow': [{ durationMs: 5_000 }, 6],
-  'a percentage of a command that breaks later': [
+  'a slow broken command': [{ durationMs: 5_000 }, 6],
+  'a percentage limit and a command that starts failing later': [
     { ...RETRIES_LAST, maxFailures: { percent: 10 }, fails: ({ nth }) => nth > 20 },
     40,
   ],
-  'a percentage': [{ maxFailures: { percent: 50 } }, 26],
-  'every second item': [{ ...RETRIES_LAST, fails: ({ nth }) => nth % 2 === 0 }, 20],
-  'retry delays': [{ retryDelaysMs: [5_000] }, 14],
-  'several masters': [{ size: 3 }, 42],
-  'several masters with slow commands': [{ size: 3, durationMs: 3_000 }, 42],
+  'a percentage limit and a broken command': [{ maxFailures: { percent: 50 } }, 26],
+  'every second item fails': [{ ...RETRIES_LAST, fails: ({ nth }) => nth % 2 === 0 }, 20],
+  'a broken command with retry delays': [{ retryDelaysMs: [5_000] }, 14],
+  'a broken command on several masters': [{ size: 3 }, 42],
+  'a slow broken command on several masters': [{ size: 3, durationMs: 3_000 }, 42],
   'one bad item': [{ fails: ({ nth }) => nth === 10 }, 24],
-  'one bad item among leases that were claimed ahead': [
+  'one bad item among many that were claimed in advance': [
     { durationMs: 10, fails: ({ nth }) => nth === 30 },
     70,
   ],
-  'a quick command that breaks later': [{ durationMs: 2, fails: ({ nth }) => nth > 50 }, 80],
+  'a fast command that starts failing later': [{ durationMs: 2, fails: ({ nth }) => nth > 50 }, 80],
 };
 
 for (const [title, [job, most]] of Object.entries(BROKEN))
@@ -96,9 +96,9 @@ for (const [title, [job, most]] of Object.entries(BROKEN))
   });
 
 const MENDED: Readonly<Record<string, Job>> = {
-  'each item needs its last attempt': { fails: ({ attempt }) => attempt < 3 },
-  'one host fails at once': { size: 2, fails: ({ rank }) => rank === 1 },
-  'one host fails after a long time': {
+  'each item succeeds on its last attempt': { fails: ({ attempt }) => attempt < 3 },
+  'commands fail immediately on one host': { size: 2, fails: ({ rank }) => rank === 1 },
+  'commands fail on one host after running for a long time': {
     size: 2,
     durationMs: 30_000,
     fails: ({ rank }) => rank === 1,

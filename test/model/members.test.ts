@@ -403,7 +403,7 @@ test('a call fails and leaves the stored state unchanged if the new state cannot
   );
 });
 
-test('broadcast rejects values that JSON cannot represent, and a rejected complete leaves the item claimed', () =>
+test('broadcast rejects values that JSON cannot represent, and an item stays claimed if complete() rejects its oversized output', () =>
   withCluster({ masters: 1, inputs: { a: '1' } }, async ({ members: [member] }) => {
     assert.ok(member !== undefined);
     for (const value of [new Date(0), [new Set()], new Map([[1, 2]])])

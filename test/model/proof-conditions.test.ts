@@ -57,7 +57,7 @@ const holdingNextFile = withOpenLock((anchor, name) => {
 
 const CASES: readonly Case[] = [
   {
-    condition: 'a free lock is granted to a client that holds another',
+    condition: 'a client that holds one lock must be able to take another',
     masters: all({ oneLockEach: true }),
     error: /refuses a client that has/,
     mutant: (input) => ({
@@ -73,14 +73,14 @@ const CASES: readonly Case[] = [
   },
   {
     // Master 1 creates file 1.
-    condition: 'no master holds the file that it created',
+    condition: 'no master is the holder of the lock file that it created',
     masters: grantingFile1(1),
     error: /^master 1 excluded failed: got the lock/,
     mutant: holdingNextFile,
   },
   {
     // Master 2 holds file 1 in generation 0, and master 0 holds it in generation 1.
-    condition: 'a file has another holder in the next generation',
+    condition: 'each lock file has a different holder in the next generation',
     masters: grantingFile1(2),
     generation: 1n,
     error: /^master 2 excluded failed: got the lock/,
@@ -98,7 +98,7 @@ const CASES: readonly Case[] = [
   {
     // The nonce is the random value that a holder writes for the next holder to read. These stale
     // caches expire during the lock attempts, so a nonce written too early would not reveal them.
-    condition: 'the nonce is written just before the release',
+    condition: 'the holder writes its random value just before unlocking',
     masters: all({ staleReopen: 1_500, staleListing: 1_500, lockTakesMs: 1_000 }),
     error: /data was not current/,
     mutant: (input) => {
@@ -116,7 +116,7 @@ const CASES: readonly Case[] = [
   },
   {
     // Master 1 dies after it has reported its lock as held, before master 0 tries that lock.
-    condition: 'a holder whose lock was granted again must still be alive',
+    condition: 'a lock counts as granted twice only if its first holder is still alive',
     masters: [
       { client: 'a' },
       {
@@ -142,7 +142,7 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { condition, masters, generation = 0n, error, mutant } of CASES)
-  test(`the lock proof's outcome changes if this condition is removed: ${condition}`, async () => {
+  test(`the lock proof misjudges a simulated file system if it omits this rule: ${condition}`, async () => {
     const errorWith = async (change: Mutant): Promise<string> => {
       const changed = masters.map((plan) => ({
         ...plan,
