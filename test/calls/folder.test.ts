@@ -9,20 +9,17 @@ import { replierRows } from './rows/index.ts';
 
 for (const row of replierRows) {
   const skip = row.notAt?.folder ?? false;
-  test(
-    `${row.name}: the RPC server passes this conformance case over a simulated directory`,
-    { skip },
-    () =>
-      simulate(
-        { seed: row.name, faults: { latencyMs: { min: 0, max: 0 }, synchronousMs: 0 } },
-        async (sim) => {
-          const world = await FolderWorld.make(sim, row.options);
-          try {
-            await row.run(world);
-          } finally {
-            await world.close();
-          }
-        },
-      ),
+  test(`${row.name} (folder)`, { skip }, () =>
+    simulate(
+      { seed: row.name, faults: { latencyMs: { min: 0, max: 0 }, synchronousMs: 0 } },
+      async (sim) => {
+        const world = await FolderWorld.make(sim, row.options);
+        try {
+          await row.run(world);
+        } finally {
+          await world.close();
+        }
+      },
+    ),
   );
 }

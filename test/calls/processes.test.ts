@@ -55,18 +55,14 @@ describe('RPC server conformance cases', { concurrency: AT_ONCE }, () => {
     const isOverBrokenFiles = OVER_BROKEN_FILES.has(row.name);
     const skip =
       skipUnlessTried(row.name) || (row.notAt?.processes ?? (isOverBrokenFiles && shimMissing));
-    it(
-      `${row.name}: the RPC server passes this conformance case in a real process`,
-      { skip },
-      async () => {
-        const world = await ProcessWorld.make(row.options, isOverBrokenFiles ? shim : null);
-        try {
-          await row.run(world);
-        } finally {
-          await world.close();
-        }
-      },
-    );
+    it(`${row.name} (processes)`, { skip }, async () => {
+      const world = await ProcessWorld.make(row.options, isOverBrokenFiles ? shim : null);
+      try {
+        await row.run(world);
+      } finally {
+        await world.close();
+      }
+    });
   }
 });
 
@@ -76,7 +72,7 @@ describe('RPC client conformance cases', { concurrency: AT_ONCE }, () => {
     const count = (counts.get(row.name) ?? 0) + 1;
     counts.set(row.name, count);
     it(
-      `${row.name}: the RPC client passes this conformance case in a real process${count === 1 ? '' : ` ${count}`}`,
+      `${row.name} (processes)${count === 1 ? '' : ` ${count}`}`,
       { skip: skipUnlessTried(row.name) },
       async () => {
         const world = await ProcessRequesterWorld.make(row.wish);

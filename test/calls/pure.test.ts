@@ -9,16 +9,12 @@ import { replierRows } from './rows/index.ts';
 
 for (const row of replierRows) {
   const skip = row.notAt?.pure ?? false;
-  test(
-    `${row.name}: the RPC server logic passes this conformance case without any I/O`,
-    { skip },
-    async () => {
-      const world = new PureWorld(replier, row.options);
-      try {
-        await row.run(world);
-      } finally {
-        await world.close();
-      }
-    },
-  );
+  test(`${row.name} (pure)`, { skip }, async () => {
+    const world = new PureWorld(replier, row.options);
+    try {
+      await row.run(world);
+    } finally {
+      await world.close();
+    }
+  });
 }
