@@ -20,8 +20,8 @@ interface Reported {
 }
 
 /**
- * Runs one writer process, which passes `stop.point` `stop.count` times and crashes when it next
- * gets there. Returns whether it crashed.
+ * Runs one writer process. It gets past the crash point `stop.point` the first `stop.count` times,
+ * and crashes the next time it reaches that point. Returns whether it crashed.
  */
 const live = async (
   world: SimulatedWorld,
@@ -86,7 +86,7 @@ const live = async (
 
 for (const how of ['kill', 'power'] as const)
   for (const point of JOURNAL_POINTS)
-    test(`${how} at ${point}: the journal keeps acknowledged writes and never reuses a generation number`, async () => {
+    test(`the RPC journal keeps acknowledged writes and never reuses a generation number after a crash (${how}) at ${point}`, async () => {
       let stops = 0;
       for (let seed = 0; seed < 8; seed += 1)
         await simulate({ seed: `${point}-${seed}` }, async (world) => {

@@ -60,8 +60,9 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     const answer = drive([create(root)], shim.alone(rulesFile, rules))[0]!;
     assert.ok(!answer.ok && answer.code === 'E_STORE');
     assert.match(answer.message, /publish .*views\/1\.json.*cannot be read back/);
-    // A master waits only briefly for a name that it created itself, because it may be shutting
-    // down. It polls every 100 ms, so a busy machine can only lower the count.
+    // A master waits only briefly for a name that it created itself to become visible, because it
+    // may be shutting down. Measure the wait by counting the master's polls, which are 100 ms
+    // apart: a busy machine can only lower that count.
     const looks = shim.struck(rulesFile).filter((line) => line.startsWith('open')).length;
     assert.ok(looks > 0 && looks < VISIBILITY_TIMEOUT_MS / 100 / 2, `${looks} looks`);
   });
@@ -95,7 +96,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     ['every reply of link is lost', 'link lost EEXIST * views/'],
     ['links are refused', 'link fail EPERM * views/'],
     [
-      'links are refused and writes come in halves',
+      'hard links are refused and every write is short',
       'link fail EPERM * views/\nwrite short - * views/',
     ],
   ] as const)
@@ -154,7 +155,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.ok(!answer.ok && /sync directory .*views: EIO/.test(answer.message));
   });
 
-  it('completes a write after short writes', async (test) => {
+  it('creating, appending to and rewriting a file store all the data despite short writes', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     const rules = [`write short - * ${root}`];
@@ -167,7 +168,7 @@ describe('lost replies and late errors', { skip: shimMissing }, () => {
     assert.match(register, /^frame 2 +\nframe 1 +\n\0\0$/);
   });
 
-  it('detects a partial write when the disk fills', async (test) => {
+  it('a write fails with E_NO_SPACE if the disk fills after only part of the data is written', async (test) => {
     const root = await freshRoot(test);
     const text = `${'x'.repeat(3000)}\n`;
     for (const [nth, call] of [

@@ -1,10 +1,11 @@
 /**
- * Makes one file call of each kind hang in each program, during startup, work or exit. The program
- * must exit by itself and name the call, and a second run must finish the job.
+ * Tests each of flockstep's programs (such as `run`, `qualify` and an agent) with a file call that
+ * hangs. Each case makes one kind of call hang during startup, work or exit. The program must exit
+ * by itself and name the call, and a second run must finish the job.
  *
  * Only one call hangs in each process, so heartbeats continue and no peer can notice. The cases run
- * concurrently, because each has to wait for a timeout, even at its shortest setting. Without
- * FLOCKSTEP_TEST_LONG=1, only one case runs for each program.
+ * concurrently, because each has to wait for a timeout that is long even at its shortest setting.
+ * Without FLOCKSTEP_TEST_LONG=1, only one case runs for each program.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -200,22 +201,27 @@ describe('a hung file call', options, () => {
       for (const call of program.calls ?? CALLS) {
         const title = `${name}: ${call} at ${phase}`;
         if (!isLong && !SHORT_FORM.includes(title)) continue;
-        it(title, { timeout: 300_000 }, async (t) => {
-          const cwd = jobDirectory(t);
-          const ended = await hang(t, cwd, program, call, phase);
-          assert.ok(ended !== null || !SHORT_FORM.includes(title), 'the call was made');
-          if (ended === null) return t.diagnostic(`${title}: no such call`);
-          t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
-          const [, path, seconds] =
-            /file system call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(ended.stderr) ??
-            [];
-          // A hung lock process is handled differently: the master replaces it after a separate
-          // timeout.
-          if (program.process !== 'lock-process') assert.ok(path?.startsWith(cwd), ended.stderr);
-          assert.ok(Number(seconds ?? 0) <= DEADLINE_SECONDS + 2, ended.stderr);
-          const [again] = await Promise.all(run(t, cwd, program.commands(2)));
-          program.assertFinished(again as Ended);
-        });
+        it(
+          `a process exits when a file system call hangs, and a rerun finishes the work (${title})`,
+          { timeout: 300_000 },
+          async (t) => {
+            const cwd = jobDirectory(t);
+            const ended = await hang(t, cwd, program, call, phase);
+            assert.ok(ended !== null || !SHORT_FORM.includes(title), 'the call was made');
+            if (ended === null) return t.diagnostic(`${title}: no such call`);
+            t.diagnostic(`${title}: ${Math.round(ended.seconds)} s: ${ended.stderr.slice(-400)}`);
+            const [, path, seconds] =
+              /file system call \w+ on (\S+) has not returned(?: for (\d+) s)?/.exec(
+                ended.stderr,
+              ) ?? [];
+            // A hung lock process is handled differently: the master replaces it after a separate
+            // timeout.
+            if (program.process !== 'lock-process') assert.ok(path?.startsWith(cwd), ended.stderr);
+            assert.ok(Number(seconds ?? 0) <= DEADLINE_SECONDS + 2, ended.stderr);
+            const [again] = await Promise.all(run(t, cwd, program.commands(2)));
+            program.assertFinished(again as Ended);
+          },
+        );
       }
 });
 

@@ -1,7 +1,8 @@
 /**
- * Tests that a group creates its ledger only when it gets its first item (P-320, P-321). The sweeps
- * inject a fault before each file change that a member makes while opening the ledger. Without
- * FLOCKSTEP_TEST_LONG=1, they try only a sample of those changes.
+ * Tests that a group creates its ledger only when it gets its first item (P-320, P-321). Some tests
+ * repeat their scenario for each file change that a member (the victim) makes while opening the
+ * ledger, and inject a fault just before that change. Without FLOCKSTEP_TEST_LONG=1, they try only
+ * a sample of those changes.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -82,7 +83,7 @@ test('P-320: a group creates no ledger shards until a joiner brings inputs', () 
     assert.deepEqual(await finish([survivor, await cluster.add()]), ['a']);
   }));
 
-test('P-321: members of a fixed-size group that publish concurrently open the ledger only once', () =>
+test('P-321: members of a fixed-size group that publish their first items concurrently create the ledger only once', () =>
   withGroup(
     { masters: 3, join: false, options: { failFast: true } },
     async ({ members }, world) => {
@@ -102,7 +103,7 @@ test('P-321: publishing the first item makes the owner of every shard write its 
     assert.equal(ledgerPaths(world).filter((path) => path.endsWith('/1.json')).length, SHARDS);
   }));
 
-test('P-320: a stale listing does not recreate compacted ledger files, and a ledger missing one shard still exists @mutants', () =>
+test('P-320: a master with a stale directory listing does not recreate compacted ledger files, and a ledger that lacks one shard is not treated as absent @mutants', () =>
   simulate({ seed: 1 }, async (world) => {
     const { directory, incarnation, random } = world.createMaster({ client: 0 }).ports;
     const epoch = 'e'.repeat(64);
@@ -141,7 +142,7 @@ test('P-320: a ledger that has lost all its shards is not mistaken for one that 
     assert.equal(await lacksLedger(ports.directory, await readJob(ports, epoch)), false);
   }));
 
-test('P-321: a ledger opened in one view is not considered open in earlier views @mutants', () =>
+test('P-321: a ledger that a group creates for its first item counts as existing only from that view onwards @mutants', () =>
   withGroup({}, async (cluster, world) => {
     await withRank(cluster, 0).publish({ content: 'a' });
     await cluster.sleep(1_000);
@@ -233,7 +234,7 @@ const strikeAt = async (
 
 for (const [name, fault] of Object.entries(FAULTS))
   for (const rank of [0, 1])
-    test(`P-321: the group recovers if rank ${rank} ${name} at any step of opening the ledger${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
+    test(`P-321: the group recovers if rank ${rank} ${name} at any step of creating the ledger for its first item${tagIf(name === 'is stalled and dropped', '@mutants')}`, async () => {
       let point = (2 * rank) % STRIDE;
       while (await strikeAt(fault, rank, point)) point += STRIDE;
       assert.ok(point > 3 * SHARDS, 'the sweep has passed the creation of the shards');

@@ -39,8 +39,8 @@ const FIRST_SEED = amount('FLOCKSTEP_FIRST_SEED', 1, 1);
 interface Plan {
   readonly options: Partial<MasterOptions>;
   /**
-   * Intercepts the creation of each coverage log entry that keeps files. `link` performs the real
-   * creation.
+   * Intercepts the creation of each entry that adds files to the coverage log, the shared record of
+   * kept inputs. `link` performs the real creation.
    */
   readonly onEntry?: (link: () => Promise<void>, self: Started) => Promise<void>;
   /** The program that cannot start on this master's host. */
@@ -410,7 +410,7 @@ const SHORT_RUN = { ...LONG, size: 1, maxTime: { ms: 12_000, why: '--max-time' }
 
 const STOPS: Readonly<Record<string, (master: Started) => void>> = {
   'a stop': ({ now }) => now.abort(),
-  'a master that leaves': ({ leave, now }) => {
+  'the departure of its master': ({ leave, now }) => {
     leave.abort();
     now.abort();
   },
@@ -437,8 +437,12 @@ for (const [name, stop] of Object.entries(STOPS))
   });
 
 for (const { name, measuringMs, done } of [
-  { name: 'is done at last', measuringMs: 100, done: [0, 0, 1] },
-  { name: 'stays open if its children are too slow', measuringMs: 60_000, done: [0, 0, 0] },
+  { name: 'is eventually done', measuringMs: 100, done: [0, 0, 1] },
+  {
+    name: 'stays unfinished if measuring its children takes too long',
+    measuringMs: 60_000,
+    done: [0, 0, 0],
+  },
 ])
   test(`P-169: an input that outlasts every run's time limit is never marked failed, and ${name}`, () =>
     simulate({ seed: 1 }, async (world) => {

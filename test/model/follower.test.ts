@@ -228,7 +228,8 @@ const checkListing = async (history: JobHistory, output: string): Promise<void> 
   );
   assert.deepEqual(rows, sorted);
   assert.deepEqual(countsOf((await job.ledger()).states), countsOf(history.states));
-  // Ignore `fields`, which is empty in the samples of a stored listing where it is absent from the
+  // A listing's samples are the few rows that determine a table's columns. Ignore their `fields`
+  // property: a stored listing sets it to an empty array in its samples, but omits it from its
   // rows.
   const samples = listing.samples().map(({ fields: _, ...row }) => row);
   assert.deepEqual(samples, samplesOf(listing.latest()));
@@ -257,7 +258,7 @@ test('the result listing matches a full ledger replay, whether its cache is fres
   assert.ok(fromStored >= SEEDS, `${fromStored} answers came from a stored listing`);
 });
 
-test('a poll reads each new transaction once, and nothing older', async () => {
+test('a process that follows the ledger reads each new transaction once and never rereads older ones', async () => {
   const history = await begin(7);
   const consumer = new Consumer(history);
   for (let step = 0; step < STEPS; step++) await history.step();

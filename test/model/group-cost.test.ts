@@ -59,7 +59,7 @@ const startPair = async (t: TestContext) => {
 };
 
 const OPERATIONS: Record<string, (root: TestMember, other: TestMember) => Promise<unknown>> = {
-  'an allreduce of two': (...members) =>
+  'an allreduce between two members': (...members) =>
     Promise.all(members.map((member) => member.allreduce(1, (a: number, b: number) => a + b))),
   'a call': (_, other) => other.call(0, 'echo', {}),
 };
@@ -108,6 +108,7 @@ for (const early of [0, 1])
 
     const enteredMs = cluster.now;
     await Promise.all([waiting, last.barrier()]);
-    // Root sees the last member within a heartbeat, and the other sees root's answer within another.
+    // Root notices the late member's arrival within one heartbeat, and the other member sees root's
+    // answer within one more.
     assert.ok(cluster.now - enteredMs < 2 * HEARTBEAT_MS + 50, `${cluster.now - enteredMs} ms`);
   });

@@ -3,8 +3,8 @@
  * with the number of masters: a master reads only the shards assigned to it while they have items,
  * and only a few of its peers' state files per heartbeat.
  *
- * With feedback, a master also reads the shards to which it adds new items. That cost does grow, so
- * the test only bounds it.
+ * With feedback, in which a command's output files become new items, a master also reads the shards
+ * to which it adds those items. That cost does grow, so the test only bounds it.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -83,7 +83,7 @@ const tell = ({ kinds, total }: Cost): string =>
     .join(', ')}`;
 
 for (const feedback of [false, true])
-  test(`an item${feedback ? ' that leaves others' : ''} costs only a few file operations, regardless of the number of masters`, async (context) => {
+  test(`an item${feedback ? ' that generates new items' : ''} costs only a few file operations, regardless of the number of masters`, async (context) => {
     for (const size of isLong ? [2, 8, 16] : [2, feedback ? 8 : 16]) {
       const cost = await costOf(size, feedback);
       context.diagnostic(`${size} masters: ${tell(cost)}`);

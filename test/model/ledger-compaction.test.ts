@@ -192,7 +192,7 @@ class Course {
     try {
       const before = this.granted.size;
       await this.work(sleeper, 3);
-      // It gets here without E_EVICTED only if it saw no items to claim.
+      // The evicted master gets here without E_EVICTED only if it saw no items to claim.
       assert.equal(this.granted.size, before, 'who was left out is granted nothing');
     } catch (error) {
       assert.ok(isFlockstepError(error), String(error));
@@ -270,9 +270,12 @@ class Course {
 }
 
 const worlds: [string, Partial<Faults>][] = [
-  ['honest', {}],
-  ['locks that everybody gets', { lyingLock: 1 }],
-  ['lost replies and late names', { lyingLock: 0.5, lostReply: 0.3, late: 0.5, lateTurns: 60 }],
+  ['no faults', {}],
+  ['locks that are granted to every master at once', { lyingLock: 1 }],
+  [
+    'lost replies and new files that become visible late',
+    { lyingLock: 0.5, lostReply: 0.3, late: 0.5, lateTurns: 60 },
+  ],
 ];
 
 for (const [name, faults] of worlds)

@@ -16,6 +16,7 @@ import { withKind } from '../../base/records/lock-kinds.ts';
 
 export type { Qualification };
 
+/** Stands in for the details of a master whose host is unknown. */
 const NOWHERE = { host: '', kernel: '', mount: { type: '', source: '', options: '' } };
 
 const membersOf = (outcome: QualificationOutcome): Qualification['members'] =>
@@ -116,6 +117,7 @@ const memberRows = (record: Qualification): string[] =>
 
 const milliseconds = (value: number): string => `${value.toFixed(value < 10 ? 1 : 0)} ms`;
 
+/** Lists how long a write by one master took to become visible to another. */
 const visibilityRows = ({ visibility }: Qualification): string[] => {
   if (visibility === null) return [];
   const { verdict: how, measurements, deadlineMs, error } = visibility;
@@ -127,6 +129,7 @@ const visibilityRows = ({ visibility }: Qualification): string[] => {
   return [`  visibility  ${how}${remark} (delays do not affect the lock result)`, ...rows];
 };
 
+/** Summarizes the lock proofs (generations), if more than one was run. */
 const generationRow = ({ generations }: Qualification): string[] => {
   if (generations.length < 2) return [];
   const times = generations.map(({ elapsedMs }) => elapsedMs).toSorted((a, b) => a - b);
@@ -139,7 +142,8 @@ const generationRow = ({ generations }: Qualification): string[] => {
 };
 
 /**
- * The text that `flockstep qualify` prints. It ends with a newline.
+ * The text that `flockstep qualify` prints. It ends with a newline. Unless `full` is set, it has
+ * only the conclusion and any error.
  *
  * @internal Intended for the CLI. The wording may change.
  */

@@ -106,7 +106,7 @@ describe('signals', { concurrency: 4 }, () => {
     assert.equal(await (await signalledInPbs(t, 'substate = 60', false)).published, 0);
   });
 
-  it("a user's TERM in a PBS job lets a command finish", async (t) => {
+  it('a master lets its command finish if SIGTERM comes from a user while the PBS job is still running', async (t) => {
     const { fixture, published, hasAsked } = await signalledInPbs(t, 'substate = 42', false);
     await waitUntil(hasAsked, 'the master to ask qstat');
     await sleep(1000);
@@ -201,7 +201,8 @@ describe('signals', { concurrency: 4 }, () => {
         *) exec ${fixture.patient} "$1";; esac`;
       const running = flockstep(t, runOf(fixture, 4, ['sh', '-c', script, 'sh']));
       await begun(fixture, 4);
-      // Give flockstep time to detect which command has ignored the signal since it started.
+      // Give flockstep time to observe which command ignores the signal from the outset. The
+      // command for 1.txt begins to ignore it only after receiving it.
       await sleep(5_000);
       for (const pauseMs of [500, PAST_WARNING_MS]) {
         signalEach(withDescendants(running.child.pid!), signal);
@@ -217,7 +218,7 @@ describe('signals', { concurrency: 4 }, () => {
     ['nohup', 0],
     ['env', 75],
   ] as const)
-    it(`a run started by ${starter} exits with ${status} after SIGHUP @gate`, async (t) => {
+    it(`a run started through the ${starter} command exits with status ${status} after SIGHUP @gate`, async (t) => {
       const fixture = makeFixture(t, 2);
       const words = [CLI, ...runOf(fixture, 1, [fixture.patient])];
       const child = spawn(starter, words, { stdio: 'ignore' });
@@ -280,8 +281,8 @@ it(
     const fixture = makeFixture(t, 1);
     symlinkSync('/bin/false', join(fixture.path, 'python3'));
     const parents = join(fixture.path, 'parents');
-    // Node spawns the commands until the Python helper that takes over is ready. The item fails and
-    // is retried until then.
+    // Node spawns the commands itself until a Python helper process is ready to take over. The
+    // script therefore fails, and is retried, until its parent is Python.
     const script = `cat /proc/$PPID/comm >${parents}; grep -q python ${parents} || ! sleep 1`;
     const environment = { PATH: `${fixture.path}:/usr/bin:/bin`, FLOCKSTEP_MAX_ATTEMPTS: '60' };
     await flockstep(t, runOf(fixture, 1, ['sh', '-c', script]), { environment }).ended;
@@ -297,7 +298,7 @@ for (const [count, isStopped] of [
   [isLong ? 1024 : 64, true],
 ] as const)
   it(
-    `${count} commands run at once within the stated limit of open files${isStopped ? ', and are stopped' : ''}`,
+    `${count} commands can run at once${isStopped ? ' and be stopped' : ''} with ulimit -n set to the stated requirement`,
     { skip: !hasFiles },
     async (t) => {
       const fixture = makeFixture(t, count);

@@ -151,7 +151,7 @@ test('a master that stalls past its TTL during gc reruns the item and produces a
   assert.ok(files.includes('first') && files.includes('second'), files.join());
 });
 
-test('fresh-name register files are removed by the next run and by gc (P-146)', async (t) => {
+test('register files left by a run with --carrier fresh-name are removed by the next run and by gc --retire (P-146)', async (t) => {
   const fixture = makeFixture(t, 1);
   const trails = (): string[] =>
     readdirSync(join(directoryOf(fixture), 'registers')).filter((name) => name.endsWith('.d'));
@@ -237,7 +237,7 @@ test("gc --retire never overwrites a job it moved aside, and gc finishes an olde
   assert.equal(refused.status, 67, refused.words);
   golden(t, refused.words);
   assert.ok(existsSync(join(dir, layout.view(1))), 'nothing was moved');
-  // Without --retire, `gc` treats the entry as already retired data, and removes it.
+  // Without --retire, `gc` takes `target` for a job that was retired earlier, and removes it.
   assert.equal((await gc(fixture, '--yes')).status, 0);
 
   // Simulate an older release's `gc` that was killed after moving the views into the epoch

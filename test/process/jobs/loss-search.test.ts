@@ -21,8 +21,8 @@ import { finishedItems } from '../../../src/runner/changes/lost-items.ts';
 import { temporaryDirectory } from '../../support/fs.ts';
 
 /**
- * The first item is not in the index of stored contents, and the other 256 fill one line of that
- * index.
+ * Just enough items for the job to get a `ContentIndex`, which lists the stored files of each
+ * result. The first item is not in that index, and the other 256 fill one line of it.
  */
 const ITEMS = 257;
 
@@ -95,7 +95,7 @@ test('a truncated result table or a damaged record invalidates the cached check 
   assert.deepEqual([await sparesLedger(), await search()], [false, 1]);
 });
 
-test('without an index, the check for lost results lists a directory only if a record is missing from it @gate', async (t) => {
+test('without an index, the check for lost results lists a results directory only if a record in it appears to be missing @gate', async (t) => {
   const { output, sh, search } = await scene(t, true, 9);
   const listings = [t.mock.method(fs, 'readdirSync'), t.mock.method(fs, 'readdir')];
   const listedFolders = (): string[] =>

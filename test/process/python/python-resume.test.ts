@@ -12,8 +12,8 @@ import { setUp } from '../submit-fixture.ts';
 const CALLS = 200;
 const WATCHER = new URL('../targets/executor-opens.js', import.meta.url).href;
 /**
- * The Python package removes preloads from the environment of the Node process, so this wrapper
- * adds the watcher instead.
+ * Runs flockstep with WATCHER preloaded, to log the files that it opens. The test cannot set
+ * NODE_OPTIONS itself, because the Python package removes preloads from Node's environment.
  */
 const WATCHED_COMMAND = `#!/bin/sh
 NODE_OPTIONS='--import ${WATCHER}' exec "\${0%/*}/flockstep" "$@"`;
@@ -110,7 +110,7 @@ const range = (from: number, to: number): number[] =>
   Array.from({ length: to - from }, (_, index) => from + index);
 
 test(
-  'a script that resumes reads the ledger once, and writes only for changed calls @gate',
+  'a resumed Python script reads the ledger only once, and writes records only for calls that changed @gate',
   { skip },
   async (t) => {
     const { run, python, watched, observe, opens, current, call, lines } = scriptIn(t);

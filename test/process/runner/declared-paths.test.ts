@@ -126,7 +126,7 @@ test('a downstream item fails if a --makes path of its upstream item is missing 
   await shell.expect(1, 'run --output all --from a --gather', 'true');
   await shell.expect(0, ...first);
   assert.deepEqual(await ranBy(shell, ...second), ['loud', 'silent']);
-  // An item that is done no longer needs the path.
+  // The second step's items are now done, so removing the upstream output does not affect them.
   shell.remove('made');
   assert.deepEqual(await ranBy(shell, ...second), []);
 });
@@ -220,7 +220,7 @@ test('a retry that appends to partial output gets a warning, and --clean removes
   );
 });
 
-test('--clean is suggested only where it is allowed', async (context) => {
+test('messages about a --makes path do not suggest --clean if the path has no placeholder, which --clean requires', async (context) => {
   const shell = new Shell(context);
   await shell.expect(0, 'run --output a', 'echo {}', ':::', 'x');
   const gather = 'run --from a --gather --output b --makes total --rerun all';

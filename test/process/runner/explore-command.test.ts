@@ -211,7 +211,7 @@ test('children from an execution that times out are still explored', async (t) =
 });
 
 test(
-  'children from an execution killed by a second signal are still kept @gate',
+  'inputs that the executor has already generated are kept when a second signal to the master kills it @gate',
   { skip },
   async (t) => {
     const job = prepare(t, 'printf E >"$2/c"; echo began >>marks; exec sleep 600');
@@ -273,8 +273,9 @@ test('--reserve limits the queue of generated inputs that only combine known edg
 });
 
 test('status combines the exploration statistics of all masters, and --plateau leaves the job resumable', async (t) => {
-  // The default --reserve is large enough to cover the delay before each master sees the other's
-  // item count.
+  // The children add no coverage, so they are kept only while fewer than --reserve items are
+  // queued. The default is large enough that the queue does not run dry while each master has an
+  // outdated count of the other's items.
   const job = prepare(t, `sleep 0.3; ${NEW_SIGNATURES}`);
   const master = 'master --create --size 2 --engine command --input in --output out --workers 1';
   const masters = [0, 1].map((rank) =>
@@ -503,7 +504,7 @@ text=$(cat "$1"); printf changed >"$1"; [ -z "$text" ] || echo "$text" >>"$LOG"
 [ "$text" != E ] || exit 9`;
 
 test(
-  'the sanitizer build runs each kept input once, and a crash stays in the corpus',
+  'the sanitizer build runs each kept input once, and an input that crashes it stays in the corpus',
   { skip },
   async (t) => {
     const job = prepare(
@@ -540,7 +541,7 @@ test(
   },
 );
 
-test('the tasks of a launcher explore as the masters of one run', async (t) => {
+test('explore processes started as tasks of one srun step join the same run as masters', async (t) => {
   const job = prepare(t, 'echo "$(cat "$1")" >>marks; for n in a b; do printf $n >"$2/$n"; done');
   const step = {
     SLURM_JOB_ID: '7',

@@ -38,6 +38,10 @@ export const dropSession = (work: Transition, text: string): void => {
   work.set({ session: null, queue, queueDeadlineAt: deadlineAt });
 };
 
+/**
+ * Drops a session that the peer no longer recognizes. This counts as a failed attempt to open a
+ * session, so a peer that keeps losing them is not retried forever.
+ */
 export const loseSession = (work: Transition, status: string, text: string): void => {
   dropSession(work, `the call session was lost: ${text}`);
   noteAttempt(work, status, text);
